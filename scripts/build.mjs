@@ -180,9 +180,21 @@ const panels = {
   metafile: production,
 };
 
+/** Makes imports such as `#core/…` lead to the transpiled files: Node resolves them with the nearest package.json. */
+function writeTestManifest() {
+  const { version, imports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const transpiled = Object.entries(imports).map(([name, target]) => [name, target.replace(/\.ts$/, '.js')]);
+  mkdirSync(join(root, 'dist/tests'), { recursive: true });
+  writeFileSync(
+    join(root, 'dist/tests/package.json'),
+    JSON.stringify({ version, imports: Object.fromEntries(transpiled) }),
+  );
+}
+
 /** File by file, so that the tests of a file run it alone. @returns {import('esbuild').BuildOptions[]} */
 function tests() {
   rmSync(join(root, 'dist/tests'), { recursive: true, force: true });
+  writeTestManifest();
   const transpiled = { ...forNode, format: 'cjs', sourcemap: 'linked', outbase: '.', outdir: 'dist/tests' };
   return [
     // The imports in these name no file extension, which only `require` can do without.

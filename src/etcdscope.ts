@@ -1,7 +1,7 @@
 /** The command line. `dist/etcdscope.mjs` needs Node.js 20 and nothing else. */
 
-import { version } from '../package.json';
-import { programHelp } from './cli/help';
+import { programHelp } from '#cli/help';
+import { version } from '#package.json';
 
 const words = process.argv.slice(2);
 const only = words.length > 1 ? undefined : (words[0] ?? 'help');
@@ -14,5 +14,5 @@ if (only === '--version' || only === '-V') {
 } else if (only === '--help' || only === '-h' || only === 'help') {
   print(programHelp());
 } else {
-  void import('./cli/program').then(({ runProgram }) => runProgram(words));
+  void import('#cli/program').then(({ runProgram }) => runProgram(words));
 }

@@ -1,5 +1,5 @@
-import { quantityText, type Unit } from '../../src/report/quantityText';
-import { timeText } from '../../src/report/timeText';
+import { quantityText, type Unit } from '#report/quantityText';
+import { timeText } from '#report/timeText';
 import { type ChartData, type ChartLine, LineChart, type LineChartOptions } from '../ui/chart';
 import { element, setAttributes, setText } from '../ui/element';
 import { l10n, language } from '../ui/l10n';

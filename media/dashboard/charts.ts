@@ -1,7 +1,7 @@
-import { oneOf, record, type ShapeType } from '../../src/core/base/shape';
-import { SampleHistory } from '../../src/protocol/sampleHistory';
-import type { HistoryView, SampleView, SeriesName } from '../../src/report/membersView';
-import type { Unit } from '../../src/report/quantityText';
+import { oneOf, record, type ShapeType } from '#core/base/shape';
+import { SampleHistory } from '#protocol/sampleHistory';
+import type { HistoryView, SampleView, SeriesName } from '#report/membersView';
+import type { Unit } from '#report/quantityText';
 import { dropdown } from '../ui/controls';
 import { element } from '../ui/element';
 import { l10n } from '../ui/l10n';

@@ -1,5 +1,5 @@
-import type { dashboard } from '../../src/protocol/dashboard';
-import type { DashboardView } from '../../src/report/membersView';
+import type { dashboard } from '#protocol/dashboard';
+import type { DashboardView } from '#report/membersView';
 import { announcement, button, errorLine, iconButton } from '../ui/controls';
 import { element, setText } from '../ui/element';
 import { icons } from '../ui/icons';

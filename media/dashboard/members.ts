@@ -1,10 +1,4 @@
-import {
-  type DashboardView,
-  type FactName,
-  type FactView,
-  factLabels,
-  type MemberView,
-} from '../../src/report/membersView';
+import { type DashboardView, type FactName, type FactView, factLabels, type MemberView } from '#report/membersView';
 import { iconButton, setPressed } from '../ui/controls';
 import { element, icon, keepChildren, setAttributes, setText } from '../ui/element';
 import { icons } from '../ui/icons';

@@ -1,5 +1,5 @@
-import type { NoteView } from '../../src/report/membersView';
-import type { Level } from '../../src/report/verdict';
+import type { NoteView } from '#report/membersView';
+import type { Level } from '#report/verdict';
 import { element } from '../ui/element';
 import { levelMark } from '../ui/levelNames';
 

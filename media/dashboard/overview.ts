@@ -1,4 +1,4 @@
-import type { QuorumView, SeatView, TileView } from '../../src/report/membersView';
+import type { QuorumView, SeatView, TileView } from '#report/membersView';
 import { button } from '../ui/controls';
 import { element, icon, setAttributes, setText } from '../ui/element';
 import { icons } from '../ui/icons';

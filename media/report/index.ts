@@ -1,7 +1,7 @@
-import { presentItems } from '../../src/core/base/collections';
-import { list, optional, record, type ShapeType, text } from '../../src/core/base/shape';
-import type { report } from '../../src/protocol/report';
-import type { Button } from '../../src/report/buttons';
+import { presentItems } from '#core/base/collections';
+import { list, optional, record, type ShapeType, text } from '#core/base/shape';
+import type { report } from '#protocol/report';
+import type { Button } from '#report/buttons';
 import type {
   AnyReport,
   Prose,
@@ -13,7 +13,7 @@ import type {
   ReportSection,
   ReportStep,
   ReportTable,
-} from '../../src/report/reportView';
+} from '#report/reportView';
 import { announcement, button, errorLine, iconButton, progressLine } from '../ui/controls';
 import { element, icon, keepChildren, setText } from '../ui/element';
 import { icons } from '../ui/icons';

@@ -1,4 +1,4 @@
-import type { LaneState, ReportLanes } from '../../src/report/reportView';
+import type { LaneState, ReportLanes } from '#report/reportView';
 import { element } from '../ui/element';
 
 /** Draws a row of periods for each member. Events also have a symbol, so that they do not depend on their color. */

@@ -1,6 +1,6 @@
-import { flag, optional, record, type ShapeType, text } from '../../src/core/base/shape';
-import type { Button } from '../../src/report/buttons';
-import type { ListColumn, ListPage, ListQuery, ListRow, ReportList } from '../../src/report/reportView';
+import { flag, optional, record, type ShapeType, text } from '#core/base/shape';
+import type { Button } from '#report/buttons';
+import type { ListColumn, ListPage, ListQuery, ListRow, ReportList } from '#report/reportView';
 import { dropdown, textField } from '../ui/controls';
 import { element, setText } from '../ui/element';
 import type { Column } from '../ui/grid';

@@ -1,6 +1,6 @@
 /** The parts of the Overview. Their styles are in overview.css. */
-import type { Button } from '../../src/report/buttons';
-import type { AnyReport, ReportAction, ReportLine, ReportTile } from '../../src/report/reportView';
+import type { Button } from '#report/buttons';
+import type { AnyReport, ReportAction, ReportLine, ReportTile } from '#report/reportView';
 import { element, icon, keepChildren } from '../ui/element';
 import { icons } from '../ui/icons';
 import { levelNames } from '../ui/levelNames';

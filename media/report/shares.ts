@@ -1,4 +1,4 @@
-import type { ReportShare, ReportState } from '../../src/report/reportView';
+import type { ReportShare, ReportState } from '#report/reportView';
 import { element } from '../ui/element';
 import { formatNumber } from '../ui/l10n';
 

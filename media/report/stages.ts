@@ -1,4 +1,4 @@
-import type { AnyReport } from '../../src/report/reportView';
+import type { AnyReport } from '#report/reportView';
 import { element } from '../ui/element';
 import { l10n } from '../ui/l10n';
 

@@ -1,7 +1,7 @@
-import { presentItems } from '../../src/core/base/collections';
-import type { Button } from '../../src/report/buttons';
-import { quantityText, shareText } from '../../src/report/quantityText';
-import type { ReportArea, ReportTreemap } from '../../src/report/reportView';
+import { presentItems } from '#core/base/collections';
+import type { Button } from '#report/buttons';
+import { quantityText, shareText } from '#report/quantityText';
+import type { ReportArea, ReportTreemap } from '#report/reportView';
 import { button, iconButton, setPressed } from '../ui/controls';
 import { element } from '../ui/element';
 import { icons } from '../ui/icons';

@@ -1,6 +1,6 @@
 import { type HierarchyRectangularNode, hierarchy, treemap } from 'd3-hierarchy';
-import type { Button } from '../../src/report/buttons';
-import type { ReportArea } from '../../src/report/reportView';
+import type { Button } from '#report/buttons';
+import type { ReportArea } from '#report/reportView';
 import { element } from '../ui/element';
 import { onNextFrame } from '../ui/nextFrame';
 import { onThemeChange, themeColor, themeFont } from '../ui/theme';

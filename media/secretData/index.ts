@@ -1,5 +1,5 @@
-import { anything } from '../../src/core/base/shape';
-import type { SecretEntryView, SecretView, secretData } from '../../src/protocol/secretData';
+import { anything } from '#core/base/shape';
+import type { SecretEntryView, SecretView, secretData } from '#protocol/secretData';
 import { announcement, errorLine, iconButton, setPressed } from '../ui/controls';
 import { element, icon } from '../ui/element';
 import { icons } from '../ui/icons';

@@ -1,5 +1,5 @@
 /** Decides which columns of a table fit into its page, and how wide they are. */
-import type { TableColumnView } from '../../src/protocol/tableMessages';
+import type { TableColumnView } from '#protocol/tableMessages';
 
 const textColumns = ['NAME', 'KEY', 'OBJECT', 'MESSAGE'];
 const stateColumns = ['VALUE', 'STATUS', 'ENCRYPTION', 'TTL', 'LOCK'];

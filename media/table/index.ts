@@ -1,5 +1,5 @@
-import { nothing } from '../../src/core/base/shape';
-import type { TableFrame, TableStart, table } from '../../src/protocol/tableMessages';
+import { nothing } from '#core/base/shape';
+import type { TableFrame, TableStart, table } from '#protocol/tableMessages';
 import { errorLine } from '../ui/controls';
 import { openPage } from '../ui/page';
 import { readStartData } from '../ui/startData';

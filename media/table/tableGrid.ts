@@ -1,4 +1,4 @@
-import type { HostClient } from '../../src/protocol/hostClient';
+import type { HostClient } from '#protocol/hostClient';
 import type {
   ProblemState,
   RowContext,
@@ -8,7 +8,7 @@ import type {
   TableRowView,
   TableStart,
   table,
-} from '../../src/protocol/tableMessages';
+} from '#protocol/tableMessages';
 import { element, icon, setAttributes, setCutText, setText } from '../ui/element';
 import { type Column, Grid, type Viewport } from '../ui/grid';
 import { icons } from '../ui/icons';

@@ -1,9 +1,4 @@
-import {
-  maxFilterLength,
-  type ProblemState,
-  problemStates,
-  type TableHeadingView,
-} from '../../src/protocol/tableMessages';
+import { maxFilterLength, type ProblemState, problemStates, type TableHeadingView } from '#protocol/tableMessages';
 import { textField } from '../ui/controls';
 import { element, icon, setAttributes, setText } from '../ui/element';
 import { icons } from '../ui/icons';

@@ -1,6 +1,6 @@
 /** Line charts. This is the only file that uses the chart library. */
 import UPlot from 'uplot';
-import { timeText } from '../../src/report/timeText';
+import { timeText } from '#report/timeText';
 import { language } from './l10n';
 import type { LineStyle } from './lineStyle';
 import { themeColor, themeFont } from './theme';

@@ -1,4 +1,4 @@
-import { presentItems } from '../../src/core/base/collections';
+import { presentItems } from '#core/base/collections';
 import { element, setAttributes } from './element';
 import { l10n } from './l10n';
 import { moveAlongRow } from './moveAlongRow';

@@ -1,4 +1,4 @@
-import type { StartData } from '../../src/protocol/contract';
+import type { StartData } from '#protocol/contract';
 import { readStartData } from './startData';
 
 const start = readStartData<StartData>();

@@ -1,4 +1,4 @@
-import type { Navigation, PageLink } from '../../src/protocol/navigation';
+import type { Navigation, PageLink } from '#protocol/navigation';
 import { element, icon } from './element';
 import { icons } from './icons';
 import { l10n } from './l10n';

@@ -1,7 +1,7 @@
-import { anything, optional, record, type Shape } from '../../src/core/base/shape';
-import type { Contract, EventHandlers } from '../../src/protocol/contract';
-import { HostClient } from '../../src/protocol/hostClient';
-import type { PagePlace } from '../../src/protocol/navigation';
+import { anything, optional, record, type Shape } from '#core/base/shape';
+import type { Contract, EventHandlers } from '#protocol/contract';
+import { HostClient } from '#protocol/hostClient';
+import type { PagePlace } from '#protocol/navigation';
 import { navigationBar } from './navigationBar';
 import { readStartData } from './startData';
 

@@ -2,10 +2,10 @@
  * The parts of which the pages with a verdict consist, so that all of them look alike. Their styles are in report.css.
  */
 
-import type { Prose } from '../../src/report/reportView';
-import { isBlock } from '../../src/report/reportView';
-import { sentencesOf, withoutPeriod } from '../../src/report/sentences';
-import type { Verdict } from '../../src/report/verdict';
+import type { Prose } from '#report/reportView';
+import { isBlock } from '#report/reportView';
+import { sentencesOf, withoutPeriod } from '#report/sentences';
+import type { Verdict } from '#report/verdict';
 import { iconButton } from './controls';
 import { element, icon, setText } from './element';
 import { icons } from './icons';

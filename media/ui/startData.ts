@@ -1,4 +1,4 @@
-import { startDataId } from '../../src/protocol/contract';
+import { startDataId } from '#protocol/contract';
 
 /** Returns the start-up data, which the extension writes into the page. */
 export function readStartData<T>(): T {

@@ -1,4 +1,4 @@
-import type { DetailsView, FieldView, KeyAction } from '../../src/protocol/watch';
+import type { DetailsView, FieldView, KeyAction } from '#protocol/watch';
 import { button, iconButton } from '../ui/controls';
 import { element } from '../ui/element';
 import { icons } from '../ui/icons';

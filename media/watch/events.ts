@@ -1,5 +1,5 @@
-import type { EventContext, EventView, KeyAction, RowView } from '../../src/protocol/watch';
-import { dateTimeText } from '../../src/report/timeText';
+import type { EventContext, EventView, KeyAction, RowView } from '#protocol/watch';
+import { dateTimeText } from '#report/timeText';
 import { element, setCutText, setText } from '../ui/element';
 import { type Column, Grid, type GridOptions } from '../ui/grid';
 import { icons } from '../ui/icons';

@@ -1,5 +1,5 @@
-import { presentItems } from '../../src/core/base/collections';
-import type { FiguresView, StateView, WatchView } from '../../src/protocol/watch';
+import { presentItems } from '#core/base/collections';
+import type { FiguresView, StateView, WatchView } from '#protocol/watch';
 import { announcement, button } from '../ui/controls';
 import { element, setCutText, setText } from '../ui/element';
 import { l10n } from '../ui/l10n';

@@ -1,4 +1,4 @@
-import { count, flag, record, type ShapeType } from '../../src/core/base/shape';
+import { count, flag, record, type ShapeType } from '#core/base/shape';
 import type {
   DetailsView,
   FiguresView,
@@ -9,7 +9,7 @@ import type {
   WatchStart,
   WatchView,
   watch,
-} from '../../src/protocol/watch';
+} from '#protocol/watch';
 import { errorLine, iconButton } from '../ui/controls';
 import { element, icon, setCutText, setText } from '../ui/element';
 import { icons } from '../ui/icons';

@@ -1,5 +1,5 @@
-import type { ChangeFilter, KeyAction } from '../../src/protocol/watch';
-import { timeText } from '../../src/report/timeText';
+import type { ChangeFilter, KeyAction } from '#protocol/watch';
+import { timeText } from '#report/timeText';
 import { l10n, language } from '../ui/l10n';
 
 export const changeLabels: Readonly<Record<ChangeFilter, string>> = {

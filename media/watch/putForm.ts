@@ -1,4 +1,4 @@
-import { type FillView, type PutDraft, type PutNote, type PutResult, putDraft } from '../../src/protocol/watch';
+import { type FillView, type PutDraft, type PutNote, type PutResult, putDraft } from '#protocol/watch';
 import { type ButtonOptions, button, failureText } from '../ui/controls';
 import { element, setText } from '../ui/element';
 import { l10n } from '../ui/l10n';

@@ -1,4 +1,4 @@
-import { changeFilters, type EventFilter, type WatchView } from '../../src/protocol/watch';
+import { changeFilters, type EventFilter, type WatchView } from '#protocol/watch';
 import { dropdown, iconButton, setPressed, textField } from '../ui/controls';
 import { element, setText } from '../ui/element';
 import { icons } from '../ui/icons';

@@ -1,7 +1,7 @@
-import { isRecord } from '../core/base/collections';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import { type ClusterMatch, type Membership, matchCluster } from '../sources/protection/matchCluster';
-import type { SettingsFile } from '../sources/settings/userSettings';
+import { isRecord } from '#core/base/collections';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { type ClusterMatch, type Membership, matchCluster } from '#sources/protection/matchCluster';
+import type { SettingsFile } from '#sources/settings/userSettings';
 
 /**
  * Returns true if agents may read a connection. A production connection must be allowed by its id or name. An invalid

@@ -1,8 +1,8 @@
 /** The tools for agents: few, each with a choice of capabilities inside. Their schemas follow from the input fields. */
 
-import { type CapabilityName, capabilities, capabilitiesOfTool } from '../capabilities';
-import type { InputField } from '../capabilities/capability';
-import { presentItems } from '../core/base/collections';
+import type { InputField } from '#capabilities/capability';
+import { type CapabilityName, capabilities, capabilitiesOfTool } from '#capabilities/index';
+import { presentItems } from '#core/base/collections';
 
 interface Tool {
   readonly title: string;

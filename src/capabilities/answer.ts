@@ -1,6 +1,6 @@
-import type { Button } from '../report/buttons';
-import type { ReportView } from '../report/reportView';
-import { jsonText } from '../report/writers/dataFormats';
+import type { Button } from '#report/buttons';
+import type { ReportView } from '#report/reportView';
+import { jsonText } from '#report/writers/dataFormats';
 import type { Capability, DataFormat, Medium, Sources } from './capability';
 import { withGaps } from './completeness';
 import type { Concealer } from './concealer';

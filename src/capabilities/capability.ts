@@ -3,13 +3,13 @@
  * an agent.
  */
 
-import { count, flag, list, oneOf, optional, record, type Shape, text } from '../core/base/shape';
-import type { DiagnosticFile } from '../core/diagnosis/diagnosticFile';
-import type { ReadOptions } from '../core/inspection/inspect';
-import type { AuditLog } from '../core/kubernetes/auditLog';
-import type { Button } from '../report/buttons';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import type { ReportView } from '../report/reportView';
+import { count, flag, list, oneOf, optional, record, type Shape, text } from '#core/base/shape';
+import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
+import type { ReadOptions } from '#core/inspection/inspect';
+import type { AuditLog } from '#core/kubernetes/auditLog';
+import type { Button } from '#report/buttons';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ReportView } from '#report/reportView';
 import type { BackupAccess, BackupSource } from './backups/check/backupAccess';
 import type { Completeness } from './completeness';
 import type { Concealer } from './concealer';

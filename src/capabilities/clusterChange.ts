@@ -4,12 +4,12 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../core/base/collections';
-import type { KeyRange } from '../core/base/keyRange';
-import type { EtcdStore } from '../core/etcd/etcdStore';
-import { numberText } from '../report/messageText';
-import type { ReportSection, ReportView } from '../report/reportView';
-import type { Level } from '../report/verdict';
+import { presentItems } from '#core/base/collections';
+import type { KeyRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { numberText } from '#report/messageText';
+import type { ReportSection, ReportView } from '#report/reportView';
+import type { Level } from '#report/verdict';
 import type { UndoableWrite } from './keys/shared/undoableWrite';
 import type { ClusterSource } from './source';
 import { type ChangeExtent, type ChangeTarget, textToType, typingPrompt } from './typedConfirmation';

@@ -1,10 +1,10 @@
 /** Writes the command line that runs a capability, for a person to paste. */
 
-import { bytesFromText } from '../core/base/bytes';
-import { presentItems } from '../core/base/collections';
-import { shellWord } from '../core/base/shellQuoting';
-import { type ConnectionConfiguration, sshHosts } from '../report/connectionConfiguration';
-import { prefixFromInput } from '../report/keyInput';
+import { bytesFromText } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { shellWord } from '#core/base/shellQuoting';
+import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
+import { prefixFromInput } from '#report/keyInput';
 import type { InputField } from './capability';
 
 /** Returns the option of an input field: `--match-case` for `matchCase`. */

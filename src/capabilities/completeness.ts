@@ -3,17 +3,17 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { withSignal } from '../core/base/abortSignals';
-import { isRecord } from '../core/base/collections';
-import { EtcdscopeError, hasCode } from '../core/base/errors';
-import { type KeyRange, prefixRange } from '../core/base/keyRange';
-import { isReadable } from '../core/keyspace/readableKeyspace';
-import type { Button } from '../report/buttons';
-import { gapText } from '../report/foundObjects';
-import { keyFromInput, prefixFromInput } from '../report/keyInput';
-import { nameText } from '../report/messageText';
-import type { ReportView } from '../report/reportView';
-import { unconfirmed } from '../report/verdict';
+import { withSignal } from '#core/base/abortSignals';
+import { isRecord } from '#core/base/collections';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import { type KeyRange, prefixRange } from '#core/base/keyRange';
+import { isReadable } from '#core/keyspace/readableKeyspace';
+import type { Button } from '#report/buttons';
+import { gapText } from '#report/foundObjects';
+import { keyFromInput, prefixFromInput } from '#report/keyInput';
+import { nameText } from '#report/messageText';
+import type { ReportView } from '#report/reportView';
+import { unconfirmed } from '#report/verdict';
 import { describeLeftOut } from './leftOutParts';
 import type { Source } from './source';
 import { corruptionSentence } from './sourceFacts';

@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
-import { isRecord } from '../core/base/collections';
-import type { ConcealedValue } from '../core/kubernetes/concealValue';
-import { concealFromAgent, fingerprint } from '../core/kubernetes/fingerprints';
-import { replaceOpaque } from '../core/kubernetes/opaqueText';
-import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
-import { SecretCopies } from '../core/kubernetes/secretCopies';
-import { isSecretPath } from '../core/kubernetes/secretNames';
-import { concealInThread } from '../core/kubernetes/textThread';
-import type { Button } from '../report/buttons';
-import type { ReportView } from '../report/reportView';
+import { isRecord } from '#core/base/collections';
+import type { ConcealedValue } from '#core/kubernetes/concealValue';
+import { concealFromAgent, fingerprint } from '#core/kubernetes/fingerprints';
+import { replaceOpaque } from '#core/kubernetes/opaqueText';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { SecretCopies } from '#core/kubernetes/secretCopies';
+import { isSecretPath } from '#core/kubernetes/secretNames';
+import { concealInThread } from '#core/kubernetes/textThread';
+import type { Button } from '#report/buttons';
+import type { ReportView } from '#report/reportView';
 
 const fingerprintKey = randomBytes(32);
 

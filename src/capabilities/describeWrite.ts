@@ -1,13 +1,13 @@
 /** Says what a write has changed, and hides what the front end hides. */
 
-import { isEncryptedAtRest } from '../core/kubernetes/atRestLabel';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import {
   type DescribedChange,
   type DescribeOptions,
   describeChange,
   describeDecryptedChange,
-} from '../core/kubernetes/describeChange';
-import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
+} from '#core/kubernetes/describeChange';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { RunContext } from './capability';
 
 /**

@@ -1,6 +1,6 @@
-import { withSignal } from '../core/base/abortSignals';
-import { EtcdscopeError, hasCode } from '../core/base/errors';
-import { permittedTexts } from '../report/errors/errorSubject';
+import { withSignal } from '#core/base/abortSignals';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import { permittedTexts } from '#report/errors/errorSubject';
 import type { Source } from './source';
 
 /**

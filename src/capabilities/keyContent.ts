@@ -2,19 +2,19 @@
  * Helpers of the capabilities that read keys: they resolve the revision of an input, and decrypt and conceal values.
  */
 import * as l10n from '@vscode/l10n';
-import { concatBytes } from '../core/base/bytes';
-import { prefixRange } from '../core/base/keyRange';
-import type { KeyValue } from '../core/base/keyValue';
-import { text } from '../core/base/shape';
-import { settleAsFact } from '../core/health/healthFacts';
-import { delimitersFrom, withoutDelimiter } from '../core/keyspace/delimiters';
-import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
-import { limitedReader, unitedSpans } from '../core/keyspace/limitedReader';
-import { readableRevision } from '../core/keyspace/oldestRevision';
-import { isEncryptedAtRest } from '../core/kubernetes/atRestLabel';
-import { registryOfKey } from '../core/kubernetes/registryPath';
-import { quoted } from '../report/keyInput';
-import { keysText, numberText } from '../report/messageText';
+import { concatBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { KeyValue } from '#core/base/keyValue';
+import { text } from '#core/base/shape';
+import { settleAsFact } from '#core/health/healthFacts';
+import { delimitersFrom, withoutDelimiter } from '#core/keyspace/delimiters';
+import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
+import { limitedReader, unitedSpans } from '#core/keyspace/limitedReader';
+import { readableRevision } from '#core/keyspace/oldestRevision';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { registryOfKey } from '#core/kubernetes/registryPath';
+import { quoted } from '#report/keyInput';
+import { keysText, numberText } from '#report/messageText';
 import { field, type RunContext } from './capability';
 import { resolveRevision } from './resolveRevision';
 import { utcSpanText } from './timeSpanTexts';

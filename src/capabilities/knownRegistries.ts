@@ -1,9 +1,9 @@
-import { bytesFromText } from '../core/base/bytes';
-import { throwIfUnanswered, throwUnless } from '../core/base/errors';
-import { findRegistries, hasKubernetes, registriesAmong } from '../core/health/findRegistries';
-import { type KeyspaceReader, maxRangesTogether } from '../core/keyspace/keyspaceReader';
-import { prefixesOfBoth } from '../core/kubernetes/registryObjects';
-import { addEtcdPrefixes } from '../core/kubernetes/registryPath';
+import { bytesFromText } from '#core/base/bytes';
+import { throwIfUnanswered, throwUnless } from '#core/base/errors';
+import { findRegistries, hasKubernetes, registriesAmong } from '#core/health/findRegistries';
+import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
+import { prefixesOfBoth } from '#core/kubernetes/registryObjects';
+import { addEtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { Source } from './source';
 import { sourceGaps } from './sourceGaps';
 

@@ -4,15 +4,15 @@
  * revision shows the time of that revision, with the precision of one renewal.
  */
 
-import { bytesFromText } from '../core/base/bytes';
-import { throwIfUnanswered } from '../core/base/errors';
-import { prefixRange } from '../core/base/keyRange';
-import type { CallOptions, KeyValue } from '../core/base/keyValue';
-import { type KeyspaceReader, maxRangesTogether } from '../core/keyspace/keyspaceReader';
-import type { TimeSpan } from '../core/keyspace/revisionClock';
-import { decodeValue } from '../core/kubernetes/decodeValue';
-import { timeAt } from '../core/kubernetes/json';
-import { registryPrefixes } from '../core/kubernetes/registryPath';
+import { bytesFromText } from '#core/base/bytes';
+import { throwIfUnanswered } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions, KeyValue } from '#core/base/keyValue';
+import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
+import type { TimeSpan } from '#core/keyspace/revisionClock';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { timeAt } from '#core/kubernetes/json';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { knownRegistries } from './knownRegistries';
 
 /**

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import type { LeftOutReason } from '../core/snapshot/backupParts';
-import { type BackupChain, listLeftOut } from '../core/snapshot/rebuildAccount';
-import { firstNames, nameText, numberText } from '../report/messageText';
+import type { LeftOutReason } from '#core/snapshot/backupParts';
+import { type BackupChain, listLeftOut } from '#core/snapshot/rebuildAccount';
+import { firstNames, nameText, numberText } from '#report/messageText';
 
 const maxNamed = 3;
 

@@ -1,7 +1,7 @@
 /** Pages of long lists. A report always says what it omits, because readers assume that a list is complete. */
 import * as l10n from '@vscode/l10n';
-import { count, type Shape } from '../core/base/shape';
-import { numberTexts } from '../report/messageText';
+import { count, type Shape } from '#core/base/shape';
+import { numberTexts } from '#report/messageText';
 import { field } from './capability';
 
 export const defaultLimit = 100;

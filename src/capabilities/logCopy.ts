@@ -1,14 +1,14 @@
 /** How to copy the write-ahead log from the node of a member. */
 
-import { bytesFromText } from '../core/base/bytes';
-import { prefixRange } from '../core/base/keyRange';
-import type { CallOptions } from '../core/base/keyValue';
-import { usesPowerShell, withBinaryPipes } from '../core/base/localShell';
-import { shellWord } from '../core/base/shellQuoting';
-import type { EtcdReader } from '../core/etcd/etcdReader';
-import { collectMembers } from '../core/health/collectMembers';
-import { allDistributions, distributions } from '../core/nodes/distributions';
-import type { DistributionId } from '../core/nodes/nodeSetup';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions } from '#core/base/keyValue';
+import { usesPowerShell, withBinaryPipes } from '#core/base/localShell';
+import { shellWord } from '#core/base/shellQuoting';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { collectMembers } from '#core/health/collectMembers';
+import { allDistributions, distributions } from '#core/nodes/distributions';
+import type { DistributionId } from '#core/nodes/nodeSetup';
 
 export interface LogCopy {
   /** Packs the log on the node, and writes the archive to this machine. */

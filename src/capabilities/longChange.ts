@@ -4,9 +4,9 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import type { EtcdscopeError } from '../core/base/errors';
-import type { Button, PlainButton } from '../report/buttons';
-import type { ReportSection, ReportView } from '../report/reportView';
+import type { EtcdscopeError } from '#core/base/errors';
+import type { Button, PlainButton } from '#report/buttons';
+import type { ReportSection, ReportView } from '#report/reportView';
 import type { ApplyContext, ChangeOutcome, ClusterChange } from './clusterChange';
 
 /** `run` asks the question of a change and then carries it out. `stop` ends a run after its current step. */

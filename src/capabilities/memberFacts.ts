@@ -1,7 +1,7 @@
-import { EtcdscopeError } from '../core/base/errors';
-import { linkJitter } from '../core/etcd/roundTrips';
-import type { ClusterFacts, MemberFacts } from '../core/health/healthFacts';
-import { millisecondsText, nameText, shortened } from '../report/messageText';
+import { EtcdscopeError } from '#core/base/errors';
+import { linkJitter } from '#core/etcd/roundTrips';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import { millisecondsText, nameText, shortened } from '#report/messageText';
 
 /** The maximum length that the protocol of the panel accepts. */
 const maxKeyCharacters = 100;

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../core/base/errors';
-import { prefixRange } from '../core/base/keyRange';
-import { keyText } from '../core/keyspace/keyText';
-import { describeRegistryKey } from '../core/kubernetes/registryPath';
-import { prefixFromInput, quoted } from '../report/keyInput';
-import { shortened } from '../report/messageText';
+import { EtcdscopeError } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import { keyText } from '#core/keyspace/keyText';
+import { describeRegistryKey } from '#core/kubernetes/registryPath';
+import { prefixFromInput, quoted } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import type { AnyCapability, RunContext } from './capability';
 import { rangesOfInput } from './completeness';
 import type { Named, NameOptions } from './search/shared/resolveName';

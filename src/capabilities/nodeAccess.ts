@@ -1,8 +1,8 @@
-import type { Diagnosis } from '../core/diagnosis/diagnose';
-import type { LiveAnswer } from '../core/diagnosis/liveAnswer';
-import type { NodeSetup } from '../core/nodes/nodeSetup';
-import type { NodeShell } from '../core/nodes/nodeShell';
-import type { MachineQuestions } from '../core/repair/goneMachines';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import type { LiveAnswer } from '#core/diagnosis/liveAnswer';
+import type { NodeSetup } from '#core/nodes/nodeSetup';
+import type { NodeShell } from '#core/nodes/nodeShell';
+import type { MachineQuestions } from '#core/repair/goneMachines';
 import type { Protection } from './protection';
 import type { ClusterSource, FileSource, SurvivingFiles } from './source';
 

@@ -3,8 +3,8 @@
  * functions.
  */
 
-import { EtcdscopeError } from '../core/base/errors';
-import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
+import { EtcdscopeError } from '#core/base/errors';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { revisionAtTime } from './revisionTimes';
 import { utcSpanText, utcTimeText } from './timeSpanTexts';
 

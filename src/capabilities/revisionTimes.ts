@@ -4,11 +4,11 @@
  * from the Leases of Kubernetes (`leaseTimes.ts`).
  */
 
-import { isUnanswered, throwIfAborted, throwUnless } from '../core/base/errors';
-import type { CallOptions } from '../core/base/keyValue';
-import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
-import { currentRevision } from '../core/keyspace/readKey';
-import type { PastRevision, TimeSpan } from '../core/keyspace/revisionClock';
+import { isUnanswered, throwIfAborted, throwUnless } from '#core/base/errors';
+import type { CallOptions } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { currentRevision } from '#core/keyspace/readKey';
+import type { PastRevision, TimeSpan } from '#core/keyspace/revisionClock';
 import { hasLeases, readLeaseSpan } from './leaseTimes';
 
 /** Milliseconds. Somebody who has just connected has no use for the times since then. */

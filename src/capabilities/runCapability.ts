@@ -1,9 +1,9 @@
 /** The one way to run a capability. Every front end gets its answer here, and so with the same names, keys and gaps. */
 
-import { EtcdscopeError, hasCode } from '../core/base/errors';
-import type { AuditLog } from '../core/kubernetes/auditLog';
-import type { Button } from '../report/buttons';
-import { longReplaySentence } from '../report/longReplaySentence';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import type { AuditLog } from '#core/kubernetes/auditLog';
+import type { Button } from '#report/buttons';
+import { longReplaySentence } from '#report/longReplaySentence';
 import { Answer } from './answer';
 import type { BackupAccess } from './backups/check/backupAccess';
 import type { Capability, Medium, RunnerContext, Sources } from './capability';

@@ -1,6 +1,6 @@
 /** The one line with which a live page says that its cluster has stopped answering. */
 import * as l10n from '@vscode/l10n';
-import { hasCode } from '../core/base/errors';
+import { hasCode } from '#core/base/errors';
 import { localTime } from './timeSpanTexts';
 
 /** Returns true if nothing has answered. Any other error has a cause that is worth its own sentence. */

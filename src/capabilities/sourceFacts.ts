@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../core/base/collections';
-import { gapText } from '../report/foundObjects';
-import { numberText } from '../report/messageText';
-import type { ReportView } from '../report/reportView';
+import { presentItems } from '#core/base/collections';
+import { gapText } from '#report/foundObjects';
+import { numberText } from '#report/messageText';
+import type { ReportView } from '#report/reportView';
 import type { Source } from './source';
 import { sourceGaps } from './sourceGaps';
 

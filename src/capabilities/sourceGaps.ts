@@ -3,11 +3,11 @@
  * gaps.
  */
 
-import { emptyBytes } from '../core/base/bytes';
-import { prefixRange } from '../core/base/keyRange';
-import { isIncompleteAt } from '../core/keyspace/keyspaceReader';
-import { isInRange, reachesRangeEnd } from '../core/keyspace/spans';
-import { type BackupChain, listLeftOut } from '../core/snapshot/rebuildAccount';
+import { emptyBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import { isIncompleteAt } from '#core/keyspace/keyspaceReader';
+import { isInRange, reachesRangeEnd } from '#core/keyspace/spans';
+import { type BackupChain, listLeftOut } from '#core/snapshot/rebuildAccount';
 import type { Corruption, Source } from './source';
 
 /**

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { TimeSpan } from '../core/keyspace/revisionClock';
-import { numberText, textLanguage } from '../report/messageText';
-import { dateTimeText, timeText } from '../report/timeText';
+import type { TimeSpan } from '#core/keyspace/revisionClock';
+import { numberText, textLanguage } from '#report/messageText';
+import { dateTimeText, timeText } from '#report/timeText';
 
 const day = 24 * 60 * 60 * 1000;
 

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { keyText } from '../core/keyspace/keyText';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import { keysText } from '../report/messageText';
-import { describeDoubt } from '../report/protectionTexts';
+import { keyText } from '#core/keyspace/keyText';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { keysText } from '#report/messageText';
+import { describeDoubt } from '#report/protectionTexts';
 import { mayBeProduction } from './protection';
 
 /** What a change does to a cluster, as far as it decides what the user must type. */

@@ -7,28 +7,28 @@ import { existsSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { capabilities } from '../capabilities';
-import type { Answer } from '../capabilities/answer';
-import type { AnyCapability, InputField, Sources } from '../capabilities/capability';
-import type { ClusterChange } from '../capabilities/clusterChange';
-import { optionName } from '../capabilities/commandText';
-import { type Opened, prepareRun } from '../capabilities/runCapability';
-import type { Source } from '../capabilities/source';
-import { bytesFromText } from '../core/base/bytes';
-import { replacePrivateFile } from '../core/base/partialFiles';
-import { withProtectedOutputs } from '../core/base/protectedOutputs';
-import { isRemoteOrPipe, stdinPath } from '../core/base/remotePath';
-import { tryParseJson } from '../core/kubernetes/json';
-import { writeYaml } from '../core/kubernetes/writeYaml';
-import type { Button } from '../report/buttons';
-import { notWrittenSentence } from '../report/notWrittenSentence';
-import { verdictsOf } from '../report/reportView';
-import type { Level } from '../report/verdict';
-import { htmlOfReport } from '../report/writers/reportHtml';
-import { junitOfReport } from '../report/writers/reportJunit';
-import { markdownOfReport } from '../report/writers/reportMarkdown';
-import { textOfReport } from '../report/writers/reportText';
-import type { DigestTiming } from '../sources/openFileSource';
+import type { Answer } from '#capabilities/answer';
+import type { AnyCapability, InputField, Sources } from '#capabilities/capability';
+import type { ClusterChange } from '#capabilities/clusterChange';
+import { optionName } from '#capabilities/commandText';
+import { capabilities } from '#capabilities/index';
+import { type Opened, prepareRun } from '#capabilities/runCapability';
+import type { Source } from '#capabilities/source';
+import { bytesFromText } from '#core/base/bytes';
+import { replacePrivateFile } from '#core/base/partialFiles';
+import { withProtectedOutputs } from '#core/base/protectedOutputs';
+import { isRemoteOrPipe, stdinPath } from '#core/base/remotePath';
+import { tryParseJson } from '#core/kubernetes/json';
+import { writeYaml } from '#core/kubernetes/writeYaml';
+import type { Button } from '#report/buttons';
+import { notWrittenSentence } from '#report/notWrittenSentence';
+import { verdictsOf } from '#report/reportView';
+import type { Level } from '#report/verdict';
+import { htmlOfReport } from '#report/writers/reportHtml';
+import { junitOfReport } from '#report/writers/reportJunit';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { textOfReport } from '#report/writers/reportText';
+import type { DigestTiming } from '#sources/openFileSource';
 import { applyChange, reportInterrupted } from './applyInTerminal';
 import { checkOutputs } from './checkOutputs';
 import { refuseConvertedArguments } from './convertedArguments';
@@ -346,7 +346,7 @@ async function runOnSurvivingFiles(capability: AnyCapability, invocation: Invoca
   await session.cleanUp();
   const input = inputFrom(capability, { ...values, ...(session.options.dryRun && { file: undefined }) });
   const { snapshot = [], wal = [] } = session.options;
-  const { withSurvivingFiles } = await import('../sources/files/openSurvivingFiles');
+  const { withSurvivingFiles } = await import('#sources/files/openSurvivingFiles');
   const paths = await Promise.all([...files, ...wal, ...snapshot].map(path => session.sources.localPath(path)));
   return withSurvivingFiles(paths, session.signal, survivingFiles =>
     answer(capability, survivingFiles, input, invocation),
@@ -437,7 +437,7 @@ async function checkFiles({ options: { out }, session }: Invocation): Promise<vo
     });
   }
   if (encryptionConfiguration !== undefined) {
-    const { readKeyFile } = await import('../capabilities/encryption/shared');
+    const { readKeyFile } = await import('#capabilities/encryption/shared/index');
     await readKeyFile(resolve(encryptionConfiguration));
   }
 }

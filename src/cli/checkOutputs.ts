@@ -2,14 +2,14 @@
 
 import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
-import type { AnyCapability } from '../capabilities/capability';
-import { presentItems } from '../core/base/collections';
-import { checkReplaceable } from '../core/base/partialFiles';
-import { declareOutput } from '../core/base/protectedOutputs';
-import { fullPath } from '../core/base/regularFile';
-import { shortened } from '../report/messageText';
-import { notWrittenSentence } from '../report/notWrittenSentence';
-import type { SettingsFile } from '../sources/settings/userSettings';
+import type { AnyCapability } from '#capabilities/capability';
+import { presentItems } from '#core/base/collections';
+import { checkReplaceable } from '#core/base/partialFiles';
+import { declareOutput } from '#core/base/protectedOutputs';
+import { fullPath } from '#core/base/regularFile';
+import { shortened } from '#report/messageText';
+import { notWrittenSentence } from '#report/notWrittenSentence';
+import type { SettingsFile } from '#sources/settings/userSettings';
 import { readSettings, type SourceOptions } from './sourceOptions';
 import { UsageError } from './terminal';
 

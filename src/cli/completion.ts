@@ -3,10 +3,10 @@
  * prints one completion per line.
  */
 import type { Command } from 'commander';
-import { capabilities, capabilityNames } from '../capabilities';
-import { keyText } from '../core/keyspace/keyText';
-import { listLevel } from '../core/keyspace/listLevel';
-import { prefixFromInput } from '../report/keyInput';
+import { capabilities, capabilityNames } from '#capabilities/index';
+import { keyText } from '#core/keyspace/keyText';
+import { listLevel } from '#core/keyspace/listLevel';
+import { prefixFromInput } from '#report/keyInput';
 import type { Definitions } from './capabilityCommand';
 import { OpenedSources } from './openedSources';
 import type { Session } from './session';

@@ -1,5 +1,5 @@
-import type { InputField } from '../capabilities/capability';
-import { shortened } from '../report/messageText';
+import type { InputField } from '#capabilities/capability';
+import { shortened } from '#report/messageText';
 import { UsageError } from './terminal';
 
 /**

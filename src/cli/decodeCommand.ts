@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import type { RunContext } from '../capabilities/capability';
-import { decrypting } from '../capabilities/encryption/shared/decrypting';
-import { throwUnless } from '../core/base/errors';
-import { readRegularFile } from '../core/base/regularFile';
-import { stdinPath } from '../core/base/remotePath';
+import type { RunContext } from '#capabilities/capability';
+import { decrypting } from '#capabilities/encryption/shared/decrypting';
+import { throwUnless } from '#core/base/errors';
+import { readRegularFile } from '#core/base/regularFile';
+import { stdinPath } from '#core/base/remotePath';
 import { exitCodes, type Session } from './session';
 import { UsageError } from './terminal';
 
@@ -45,7 +45,7 @@ async function decode(file: string, { output, showManagedFields }: DecodeOptions
   if (!input?.length) {
     throw new UsageError('There is no value. Name a file, or use a pipe: etcdctl get KEY | etcdscope decode');
   }
-  const { decodeOutput } = await import('../capabilities/browse');
+  const { decodeOutput } = await import('#capabilities/browse/index');
   const { text, problem } = await decodeOutput(
     input,
     output,
@@ -68,7 +68,7 @@ async function openKeys({ options: { encryptionConfiguration }, signal }: Sessio
   if (encryptionConfiguration === undefined) {
     return undefined;
   }
-  const { openAtRest, readConfiguration } = await import('../capabilities/encryption/shared');
+  const { openAtRest, readConfiguration } = await import('#capabilities/encryption/shared/index');
   const configuration = {
     id: '',
     name: '',

@@ -3,16 +3,16 @@
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
-import type { RunContext, Sources } from '../capabilities/capability';
-import { presentItems } from '../core/base/collections';
-import { throwIfAborted } from '../core/base/errors';
-import { readLogin } from '../sources/etcdctl/givenCluster';
+import type { RunContext, Sources } from '#capabilities/capability';
+import { presentItems } from '#core/base/collections';
+import { throwIfAborted } from '#core/base/errors';
+import { readLogin } from '#sources/etcdctl/givenCluster';
 import { passwordFor, readGivenForTunnel } from './etcdctlOptions';
 import type { Session } from './session';
 import { chooseContext, flagConnection, hasEndpoints, readEntries, settingsConnection } from './sourceOptions';
 import { UsageError } from './terminal';
 
-const load = () => import('../sources/diagnostics');
+const load = () => import('#sources/diagnostics/index');
 
 export async function areDataDirectories(paths: readonly string[]): Promise<boolean> {
   return (await Promise.all(paths.map((await load()).isDataDirectory))).every(Boolean);

@@ -1,8 +1,8 @@
 /** Applies the table of etcdctl's settings to the options and variables of a command. */
 
 import { type Command, Option } from 'commander';
-import { parseDuration } from '../core/kubernetes/parseDuration';
-import { describeUnused } from '../sources/etcdctl/givenCluster';
+import { parseDuration } from '#core/kubernetes/parseDuration';
+import { describeUnused } from '#sources/etcdctl/givenCluster';
 import {
   collectSettings,
   type Flags,
@@ -13,8 +13,8 @@ import {
   readUser,
   reviewSettings,
   SettingError,
-} from '../sources/etcdctl/givenSettings';
-import { flagName, type SettingName, settingNames, settingRules } from '../sources/etcdctl/settingTable';
+} from '#sources/etcdctl/givenSettings';
+import { flagName, type SettingName, settingNames, settingRules } from '#sources/etcdctl/settingTable';
 
 /** The flags of etcdctl, and the options that decide whether its variables apply. */
 interface EtcdctlOptions extends Flags {

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { BackupSource } from '../capabilities/backups/check/backupAccess';
-import type { ClusterSource } from '../capabilities/source';
-import { throwIfUnexpected } from '../core/base/errors';
-import { stdinPath } from '../core/base/remotePath';
-import { readUser } from '../sources/etcdctl/givenSettings';
+import type { BackupSource } from '#capabilities/backups/check/backupAccess';
+import type { ClusterSource } from '#capabilities/source';
+import { throwIfUnexpected } from '#core/base/errors';
+import { stdinPath } from '#core/base/remotePath';
+import { readUser } from '#sources/etcdctl/givenSettings';
 import { passwordFor, readGiven } from './etcdctlOptions';
 import type { Session } from './session';
 import { settingsConnection, usesDefaultEndpoint } from './sourceOptions';
@@ -31,11 +31,11 @@ export async function openNamedBackups(
   const hasCluster = locations.length === 0 || connection !== undefined || !usesDefaultEndpoint(options);
   const explain = async (error: unknown) => {
     throwIfUnexpected(error, 'cancelled');
-    const { plainSentence } = await import('../report/errors/plainSentence');
+    const { plainSentence } = await import('#report/errors/plainSentence');
     return locations.length > 0 ? plainSentence(error, sources) : Promise.reject(error);
   };
   const { username = connection?.username } = readUser(readGiven(options));
-  const { openBackupAccess } = await import('../sources/backups');
+  const { openBackupAccess } = await import('#sources/backups/index');
   return {
     locations,
     connection,

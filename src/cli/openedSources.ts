@@ -1,25 +1,25 @@
 import { existsSync } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { SnapshotFile } from '../capabilities/capability';
-import { refuseIfReadOnly, withProtection } from '../capabilities/protection';
-import type { Source } from '../capabilities/source';
-import { getOrCreate } from '../core/base/collections';
-import { EtcdscopeError, hasCode, throwUnless } from '../core/base/errors';
-import { isRemoteOrPipe, stdinPath } from '../core/base/remotePath';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import type { KnownConnection } from '../report/errors/knownConnections';
-import { describeDoubt, describeUncompared } from '../report/protectionTexts';
-import { defaultEndpoint } from '../sources/etcdctl/givenCluster';
-import { readUser } from '../sources/etcdctl/givenSettings';
-import type { TemporaryFolder } from '../sources/files/temporaryFolder';
-import { openClusterSource } from '../sources/openCluster';
-import type { DigestTiming } from '../sources/openFileSource';
-import { decideProtection } from '../sources/protection/decideProtection';
-import { membershipOf } from '../sources/protection/matchCluster';
-import type { PodApprover } from '../sources/tunnels/certificatePod';
-import type { RemoteCredentials, RemoteTools } from '../sources/tunnels/openRemote';
-import type { SudoPasswords } from '../sources/tunnels/sudoPasswords';
+import type { SnapshotFile } from '#capabilities/capability';
+import { refuseIfReadOnly, withProtection } from '#capabilities/protection';
+import type { Source } from '#capabilities/source';
+import { getOrCreate } from '#core/base/collections';
+import { EtcdscopeError, hasCode, throwUnless } from '#core/base/errors';
+import { isRemoteOrPipe, stdinPath } from '#core/base/remotePath';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { KnownConnection } from '#report/errors/knownConnections';
+import { describeDoubt, describeUncompared } from '#report/protectionTexts';
+import { defaultEndpoint } from '#sources/etcdctl/givenCluster';
+import { readUser } from '#sources/etcdctl/givenSettings';
+import type { TemporaryFolder } from '#sources/files/temporaryFolder';
+import { openClusterSource } from '#sources/openCluster';
+import type { DigestTiming } from '#sources/openFileSource';
+import { decideProtection } from '#sources/protection/decideProtection';
+import { membershipOf } from '#sources/protection/matchCluster';
+import type { PodApprover } from '#sources/tunnels/certificatePod';
+import type { RemoteCredentials, RemoteTools } from '#sources/tunnels/openRemote';
+import type { SudoPasswords } from '#sources/tunnels/sudoPasswords';
 import { passwordFor, readGiven, readTimeouts } from './etcdctlOptions';
 import {
   flagConnection,
@@ -96,7 +96,7 @@ export class OpenedSources {
   private async defaultCluster(use: ClusterUse): Promise<Source> {
     const { username } = readUser(readGiven(this.options));
     // The files come first: etcd logs every connection without its certificates, and a diagnosis reads that log.
-    const { findLocalConnection } = await import('../sources/diagnostics');
+    const { findLocalConnection } = await import('#sources/diagnostics/index');
     // A container without a shell cannot be probed, but it can dial.
     const found = await findLocalConnection(this.signal).catch(error => void throwUnless(error, 'file.unreadable'));
     const local = found &&
@@ -140,7 +140,7 @@ export class OpenedSources {
   }
 
   async files(paths: readonly string[], digest?: DigestTiming): Promise<OpenedSource> {
-    const { openFileSource, looksLikeLog, withPath } = await import('../sources/openFileSource');
+    const { openFileSource, looksLikeLog, withPath } = await import('#sources/openFileSource');
     const { wal = [] } = this.options;
     const areLogs = await Promise.all(paths.map(async path => wal.includes(path) || looksLikeLog(resolve(path))));
     const logs = paths.filter((_, at) => areLogs[at]);
@@ -184,7 +184,7 @@ export class OpenedSources {
     ) {
       return undefined;
     }
-    const { describePlainSnapshot } = await import('../sources/openFileSource');
+    const { describePlainSnapshot } = await import('#sources/openFileSource');
     const file = await describePlainSnapshot(resolve(name));
     return (
       file && { ...file, configuration: this.register({ ...file.configuration, id: `file-${++this.count}`, name }) }
@@ -199,7 +199,7 @@ export class OpenedSources {
     if (location === stdinPath && process.stdin.isTTY) {
       throw new UsageError('- reads a backup from a pipe, but the input is a terminal.');
     }
-    const { fetchFile } = await import('../sources/backups');
+    const { fetchFile } = await import('#sources/backups/index');
     return (
       await getOrCreate(this.copies, location, () => fetchFile(location, { sudo: this.person.sudo }, this.signal))
     ).path;

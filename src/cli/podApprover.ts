@@ -1,6 +1,6 @@
-import { shellWord } from '../core/base/shellQuoting';
-import { describePod } from '../report/certificatePodQuestion';
-import type { PodApprover } from '../sources/tunnels/certificatePod';
+import { shellWord } from '#core/base/shellQuoting';
+import { describePod } from '#report/certificatePodQuestion';
+import type { PodApprover } from '#sources/tunnels/certificatePod';
 import { readEntries, type SourceOptions } from './sourceOptions';
 import { type Terminal, UsageError } from './terminal';
 

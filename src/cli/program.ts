@@ -2,12 +2,12 @@
 
 import { resolve } from 'node:path';
 import { Command, CommanderError, Help, Option } from 'commander';
-import { version } from '../../package.json';
-import { agentsMayUse } from '../agents/agentAccess';
-import { capabilities, capabilityNames } from '../capabilities';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import { frontEnd } from '../report/frontEnd';
-import { textOfReport } from '../report/writers/reportText';
+import { agentsMayUse } from '#agents/agentAccess';
+import { capabilities, capabilityNames } from '#capabilities/index';
+import { version } from '#package.json';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { frontEnd } from '#report/frontEnd';
+import { textOfReport } from '#report/writers/reportText';
 import { auditLogOption, collect, type Definitions, defineCommand, outputsOf } from './capabilityCommand';
 import { complete, completionScript } from './completion';
 import { defineDecode } from './decodeCommand';

@@ -5,19 +5,19 @@ import { readdir, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { Server } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
-import { version } from '../../package.json';
-import { agentsMayUse, namedAccess } from '../agents/agentAccess';
-import { type AgentHost, callTool, ToolError } from '../agents/callTool';
-import { toolDefinitions } from '../agents/toolList';
-import { optionName, sourceWords } from '../capabilities/commandText';
-import type { Source } from '../capabilities/source';
-import { presentItems } from '../core/base/collections';
-import { shellWord } from '../core/base/shellQuoting';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import { matchCluster } from '../sources/protection/matchCluster';
-import { connectionNamed } from '../sources/settings/connectionNamed';
-import { makeConnectionId } from '../sources/settings/parseConnections';
-import type { SettingsFile } from '../sources/settings/userSettings';
+import { agentsMayUse, namedAccess } from '#agents/agentAccess';
+import { type AgentHost, callTool, ToolError } from '#agents/callTool';
+import { toolDefinitions } from '#agents/toolList';
+import { optionName, sourceWords } from '#capabilities/commandText';
+import type { Source } from '#capabilities/source';
+import { presentItems } from '#core/base/collections';
+import { shellWord } from '#core/base/shellQuoting';
+import { version } from '#package.json';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { matchCluster } from '#sources/protection/matchCluster';
+import { connectionNamed } from '#sources/settings/connectionNamed';
+import { makeConnectionId } from '#sources/settings/parseConnections';
+import type { SettingsFile } from '#sources/settings/userSettings';
 import { findAuditLog } from './diagnostics';
 import { type OpenedSource, OpenedSources } from './openedSources';
 import type { Session } from './session';
@@ -123,7 +123,7 @@ async function createHost(
   return {
     ...(diagnosed.length > 0 && {
       diagnostics: async signal =>
-        (await import('../sources/diagnostics')).gatherDiagnostics({ paths: diagnosed }, { signal }),
+        (await import('#sources/diagnostics/index')).gatherDiagnostics({ paths: diagnosed }, { signal }),
     }),
     connections: async () => {
       if (!isFromFlags && diagnosed.length > 0 && names.length === 0) {

@@ -1,15 +1,15 @@
 import { setMaxListeners } from 'node:events';
-import type { AtRest } from '../capabilities/encryption/shared/atRestValues';
-import { errorAbout } from '../capabilities/errorAbout';
-import type { Source } from '../capabilities/source';
-import { emptyBytes } from '../core/base/bytes';
-import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
-import { isLoopback } from '../core/base/localAddresses';
-import { shortened } from '../report/messageText';
-import { SettingError } from '../sources/etcdctl/givenSettings';
-import { removeLeftovers } from '../sources/files/temporaryFolder';
-import type { SudoQuestion } from '../sources/tunnels/sudoPasswords';
-import type { ProgramTools } from '../sources/tunnels/tunnelPrograms';
+import type { AtRest } from '#capabilities/encryption/shared/atRestValues';
+import { errorAbout } from '#capabilities/errorAbout';
+import type { Source } from '#capabilities/source';
+import { emptyBytes } from '#core/base/bytes';
+import { type ErrorCode, hasCode, isEtcdscopeError } from '#core/base/errors';
+import { isLoopback } from '#core/base/localAddresses';
+import { shortened } from '#report/messageText';
+import { SettingError } from '#sources/etcdctl/givenSettings';
+import { removeLeftovers } from '#sources/files/temporaryFolder';
+import type { SudoQuestion } from '#sources/tunnels/sudoPasswords';
+import type { ProgramTools } from '#sources/tunnels/tunnelPrograms';
 import { reviewOptions } from './etcdctlOptions';
 import { OpenedSources } from './openedSources';
 import { terminalPodApprover } from './podApprover';
@@ -104,7 +104,7 @@ export class Session {
   /** Returns what decrypts and encrypts the values of a connection. */
   async atRestOf(source: Source): Promise<AtRest> {
     const { encryptionConfigurationFile: file } = source.configuration;
-    const { openAtRest, readConfiguration } = await import('../capabilities/encryption/shared');
+    const { openAtRest, readConfiguration } = await import('#capabilities/encryption/shared/index');
     if (file !== undefined) {
       // An invalid file fails the command. Otherwise, values would stay encrypted without an explanation.
       await readConfiguration(file, source.wholeReader);
@@ -137,7 +137,7 @@ export class Session {
         ? all[0]?.configuration.id
         : undefined;
     const named = connectionId === undefined ? error : errorAbout(error, { connectionId, prefix: emptyBytes });
-    const { plainSentence } = await import('../report/errors/plainSentence');
+    const { plainSentence } = await import('#report/errors/plainSentence');
     const sentence = isUsageError(error) ? error.message : plainSentence(named, { all });
     const message = [sentence, describeProxy(error), this.chooseHint(error)].filter(Boolean).join(' ');
     this.terminal.warn(this.isJson ? JSON.stringify({ error: { code, message } }) : message);

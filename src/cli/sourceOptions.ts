@@ -4,20 +4,20 @@
  */
 
 import { resolve } from 'node:path';
-import { firstMatchingAnswer } from '../core/base/concurrency';
-import { parseEndpoints } from '../core/etcd/endpoint';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import { shortened } from '../report/messageText';
+import { firstMatchingAnswer } from '#core/base/concurrency';
+import { parseEndpoints } from '#core/etcd/endpoint';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { shortened } from '#report/messageText';
 import {
   defaultEndpoint,
   findTlsSetting,
   isSchemeUnknown,
   readEndpoints,
   readLogin,
-} from '../sources/etcdctl/givenCluster';
-import type { Flags } from '../sources/etcdctl/givenSettings';
-import { connectionNamed } from '../sources/settings/connectionNamed';
-import { readUserSettings, type UserSettings } from '../sources/settings/userSettings';
+} from '#sources/etcdctl/givenCluster';
+import type { Flags } from '#sources/etcdctl/givenSettings';
+import { connectionNamed } from '#sources/settings/connectionNamed';
+import { readUserSettings, type UserSettings } from '#sources/settings/userSettings';
 import { readGiven, readGivenForTunnel } from './etcdctlOptions';
 import { UsageError } from './terminal';
 
@@ -67,7 +67,7 @@ export async function chooseContext(options: SourceOptions, signal: AbortSignal)
   if (!options.usesKubectl || namesCluster(options)) {
     return options.kubeContext;
   }
-  const { currentContext } = await import('../sources/tunnels');
+  const { currentContext } = await import('#sources/tunnels/index');
   const current = await currentContext({}, signal);
   if (!current) {
     throw new UsageError('kubectl has no current context. Check its kubeconfig, or name one with --context.');
@@ -96,7 +96,7 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
   if (ssh !== undefined && context !== undefined) {
     throw new UsageError('Give only one of --ssh and --kube-context.');
   }
-  const finders = () => import('../sources/tunnels');
+  const finders = () => import('#sources/tunnels/index');
   if (ssh !== undefined) {
     return (await finders()).connectionThroughSsh(ssh, { given, signal });
   }
@@ -113,7 +113,7 @@ const maxDetection = 1500;
  * as a fault, which a diagnosis would then report.
  */
 async function withDetectedScheme(endpoints: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
-  const { detectTls } = await import('../core/etcd/detectTls');
+  const { detectTls } = await import('#core/etcd/detectTls');
   const answered = new AbortController();
   const reaching = { timeoutMilliseconds: maxDetection, signal: AbortSignal.any([signal, answered.signal]) };
   const addresses = endpoints.map(url => url.slice('http://'.length));

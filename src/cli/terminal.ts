@@ -2,8 +2,8 @@
 import { writeSync } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
 import { isatty } from 'node:tty';
-import { EtcdscopeError, throwIfAborted } from '../core/base/errors';
-import { type TextOptions, terminalText } from '../report/writers/reportText';
+import { EtcdscopeError, throwIfAborted } from '#core/base/errors';
+import { type TextOptions, terminalText } from '#report/writers/reportText';
 
 /** An error in how the command was used. Its message is shown as it is, so it must contain nothing from a cluster. */
 export class UsageError extends Error {}

@@ -1,4 +1,4 @@
-import type { Host } from '../capabilities/runCapability';
+import type { Host } from '#capabilities/runCapability';
 import { findAuditLog } from './diagnostics';
 import type { Session } from './session';
 import { type Terminal, UsageError } from './terminal';
@@ -33,7 +33,7 @@ export function createTerminalHost(session: Session, { title, values, auditLogs 
       return isNeeded ? session.atRestOf(source) : undefined;
     },
     findAuditLog: async () => auditLogs && findAuditLog(auditLogs, signal),
-    openBackups: async () => (await import('../sources/backups')).openBackupAccess({ sudo }),
+    openBackups: async () => (await import('#sources/backups/index')).openBackupAccess({ sudo }),
     readPipe: maxBytes => terminal.readPipe(maxBytes, signal),
     askNewPassword: user => askNewPassword(terminal, user),
     createConcealer: () => undefined,

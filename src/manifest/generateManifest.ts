@@ -1,4 +1,4 @@
-import { toolDefinitions } from '../agents/toolList';
+import { toolDefinitions } from '#agents/toolList';
 import { commandList } from './commandList';
 import type { CommandName } from './commands';
 import { panels, twinSuffix } from './ids';

@@ -1,6 +1,6 @@
 /** The helpers with which commandList.ts says where a command appears. */
 
-import type { CapabilityName } from '../capabilities';
+import type { CapabilityName } from '#capabilities/index';
 import { type ContextKey, panels, views } from './ids';
 
 export interface CommandEntry {

@@ -1,4 +1,4 @@
-import type { Shape, ShapeType } from '../core/base/shape';
+import type { Shape, ShapeType } from '#core/base/shape';
 
 /**
  * Carries only a type. A page can trust the messages of the extension. Messages from a page are checked when they

@@ -1,7 +1,7 @@
 /** The messages of the cluster dashboard. */
 
-import { nothing, record, text } from '../core/base/shape';
-import type { DashboardView, HistoryView, SampleView } from '../report/membersView';
+import { nothing, record, text } from '#core/base/shape';
+import type { DashboardView, HistoryView, SampleView } from '#report/membersView';
 import { contract, unchecked } from './contract';
 
 export const dashboard = contract({

@@ -1,5 +1,5 @@
-import type { Disposable } from '../core/base/disposable';
-import { anything, oneOf, record, type Shape, type ShapeType, text } from '../core/base/shape';
+import type { Disposable } from '#core/base/disposable';
+import { anything, oneOf, record, type Shape, type ShapeType, text } from '#core/base/shape';
 
 /** A connection to the other side: `postMessage` and its event. */
 export interface Port {

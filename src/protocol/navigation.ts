@@ -2,7 +2,7 @@
  * The links with which a page opens other pages in its tab. The tab handles them, so they are not part of the contract
  * of any page.
  */
-import { oneOf, record, text } from '../core/base/shape';
+import { oneOf, record, text } from '#core/base/shape';
 
 export interface PageLink {
   readonly page: string;

@@ -1,4 +1,4 @@
-import type { Disposable } from '../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 import type { EventData, EventName, Handlers, RequestName, ToHost, ToPanel } from './contract';
 import { type Failure, isMessageToHost, type MessageToHost, type MessageToPanel, type Port } from './messages';
 

@@ -1,7 +1,7 @@
 /** The messages of the page that shows a report. */
 
-import { count, flag, nothing, optional, record, text } from '../core/base/shape';
-import type { AnyReport, ListPage } from '../report/reportView';
+import { count, flag, nothing, optional, record, text } from '#core/base/shape';
+import type { AnyReport, ListPage } from '#report/reportView';
 import { contract, unchecked } from './contract';
 
 /** Characters. The block that replaces a member has about 7,000. */

@@ -6,7 +6,7 @@ import {
   type SampleView,
   type SeriesName,
   seriesNames,
-} from '../report/membersView';
+} from '#report/membersView';
 
 type Measures = (number | null)[];
 

@@ -1,6 +1,6 @@
 /** The messages of the panel with the data of a Secret. A value reaches the page only when the user reveals it. */
 
-import { count, nothing, record } from '../core/base/shape';
+import { count, nothing, record } from '#core/base/shape';
 import { contract, unchecked } from './contract';
 
 export interface SecretEntryView {

@@ -3,7 +3,7 @@
  * the rows on screen, and names a row only by its id.
  */
 
-import { count, flag, nothing, oneOf, record, type Shape, type ShapeType, text } from '../core/base/shape';
+import { count, flag, nothing, oneOf, record, type Shape, type ShapeType, text } from '#core/base/shape';
 import { contract, type StartData, unchecked } from './contract';
 
 /** The states that the heading counts, in its order. */

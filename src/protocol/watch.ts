@@ -3,7 +3,7 @@
  * secret.
  */
 
-import { count, flag, nothing, oneOf, optional, record, type ShapeType, text } from '../core/base/shape';
+import { count, flag, nothing, oneOf, optional, record, type ShapeType, text } from '#core/base/shape';
 import { contract, type StartData, unchecked } from './contract';
 
 /** The maximum number of rows in one message: more than the tallest screen displays. */

@@ -1,7 +1,7 @@
 /** What a person is asked before a Pod reads the certificates of a node, in VS Code and in a terminal. */
 
 import * as l10n from '@vscode/l10n';
-import type { ClientFiles } from '../core/nodes/nodeSetup';
+import type { ClientFiles } from '#core/nodes/nodeSetup';
 import { numberText } from './messageText';
 
 /** A Pod that would be created. Each name has passed its grammar, so it is shown in full. */

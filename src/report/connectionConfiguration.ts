@@ -1,4 +1,4 @@
-import type { EncryptionPolicy } from '../core/encryption/encryptionPolicy';
+import type { EncryptionPolicy } from '#core/encryption/encryptionPolicy';
 
 export const connectionColors = ['red', 'orange', 'yellow', 'green', 'blue', 'purple'] as const;
 export type ConnectionColor = (typeof connectionColors)[number];

@@ -1,7 +1,7 @@
-import { groupBy } from '../core/base/collections';
-import { usesPowerShell } from '../core/base/localShell';
-import { listRoutes, parseRoute } from '../core/base/routeName';
-import { shellWord } from '../core/base/shellQuoting';
+import { groupBy } from '#core/base/collections';
+import { usesPowerShell } from '#core/base/localShell';
+import { listRoutes, parseRoute } from '#core/base/routeName';
+import { shellWord } from '#core/base/shellQuoting';
 import { type ConnectionConfiguration, sshHosts } from './connectionConfiguration';
 
 /**

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Intermediary } from '../core/etcd/intermediary';
+import type { Intermediary } from '#core/etcd/intermediary';
 
 /** Returns a few words for each kind of program that a connection leads through, such as "through a gRPC proxy". */
 export function intermediaryTexts(intermediaries: readonly Intermediary[] = []): readonly string[] {

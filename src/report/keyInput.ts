@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { emptyBytes } from '../core/base/bytes';
-import { EtcdscopeError, throwUnless } from '../core/base/errors';
-import { bytesFromKeyText, keyText } from '../core/keyspace/keyText';
+import { emptyBytes } from '#core/base/bytes';
+import { EtcdscopeError, throwUnless } from '#core/base/errors';
+import { bytesFromKeyText, keyText } from '#core/keyspace/keyText';
 import { firstNames, shortened } from './messageText';
 
 /**

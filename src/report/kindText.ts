@@ -1,4 +1,4 @@
-import { pluralOf } from '../core/kubernetes/objectKinds';
+import { pluralOf } from '#core/kubernetes/objectKinds';
 import { nameText } from './messageText';
 
 /** Returns a kind for use after a number, such as "Pod" or "NetworkPolicies". Kinds are English in every language. */

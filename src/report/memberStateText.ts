@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { groupBy, presentItems } from '../core/base/collections';
-import type { Unavailability, UnavailableMember } from '../core/health/judgeMembers';
-import type { MemberState } from '../core/health/memberState';
+import { groupBy, presentItems } from '#core/base/collections';
+import type { Unavailability, UnavailableMember } from '#core/health/judgeMembers';
+import type { MemberState } from '#core/health/memberState';
 import { firstNames, nameText, numberText } from './messageText';
 
 /**

@@ -3,7 +3,7 @@
  * The sentences themselves are translated with `l10n.t` of `@vscode/l10n`.
  */
 import * as l10n from '@vscode/l10n';
-import { getOrCreate } from '../core/base/collections';
+import { getOrCreate } from '#core/base/collections';
 import { quantityText } from './quantityText';
 
 /** Maximum length in characters. A key can have a megabyte, but a notification should not. */

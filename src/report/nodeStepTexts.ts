@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { distributionOf } from '../core/nodes/distributions';
-import { kubeadmCertificates } from '../core/nodes/kubeadmLayout';
-import { writeCommands } from '../core/nodes/nodeScript';
-import type { NodeStep } from '../core/nodes/nodeStep';
+import { distributionOf } from '#core/nodes/distributions';
+import { kubeadmCertificates } from '#core/nodes/kubeadmLayout';
+import { writeCommands } from '#core/nodes/nodeScript';
+import type { NodeStep } from '#core/nodes/nodeStep';
 import { nameText } from './messageText';
 
 /** Returns what a step does, without its node. For a step without commands, this is the instruction. */

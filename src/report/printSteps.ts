@@ -1,13 +1,13 @@
 /** Prints steps as blocks. Each is for one machine, and is safe to paste into bash or zsh. */
 
 import * as l10n from '@vscode/l10n';
-import { groupBy, presentItems } from '../core/base/collections';
-import { shellWord } from '../core/base/shellQuoting';
-import { distributionOf } from '../core/nodes/distributions';
-import { isLocalStep, writeCommands, writeScript } from '../core/nodes/nodeScript';
-import type { NodeSetup } from '../core/nodes/nodeSetup';
-import type { NodeStep } from '../core/nodes/nodeStep';
-import { requireCondition } from '../core/nodes/scriptGuards';
+import { groupBy, presentItems } from '#core/base/collections';
+import { shellWord } from '#core/base/shellQuoting';
+import { distributionOf } from '#core/nodes/distributions';
+import { isLocalStep, writeCommands, writeScript } from '#core/nodes/nodeScript';
+import type { NodeSetup } from '#core/nodes/nodeSetup';
+import type { NodeStep } from '#core/nodes/nodeStep';
+import { requireCondition } from '#core/nodes/scriptGuards';
 import { shortened } from './messageText';
 import { describeNodeStep } from './nodeStepTexts';
 

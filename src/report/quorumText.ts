@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { QuorumFacts } from '../core/health/healthFacts';
+import type { QuorumFacts } from '#core/health/healthFacts';
 import { numberText, numberTexts } from './messageText';
 
 /** Returns how many voting members are reachable and how many more can fail, as a sentence without a period. */

@@ -3,8 +3,8 @@
  * after its path.
  */
 import * as l10n from '@vscode/l10n';
-import type { Refusal, UncheckedReason } from '../core/kubernetes/refusal';
-import type { FormatName } from '../core/kubernetes/stringFormats';
+import type { Refusal, UncheckedReason } from '#core/kubernetes/refusal';
+import type { FormatName } from '#core/kubernetes/stringFormats';
 import { firstNames, nameText, numberText, quotedText, shortened } from './messageText';
 
 const maxListed = 12;

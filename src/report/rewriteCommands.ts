@@ -1,5 +1,5 @@
-import { usesPowerShell, withBinaryPipes } from '../core/base/localShell';
-import { internalRecords, isResourceName } from '../core/kubernetes/registryObjects';
+import { usesPowerShell, withBinaryPipes } from '#core/base/localShell';
+import { internalRecords, isResourceName } from '#core/kubernetes/registryObjects';
 
 /**
  * Returns the commands that read and replace each object, so that the API server stores it again: with its current

@@ -1,7 +1,7 @@
 /** The words for an aggregated API that is down. The health check and the search for leftovers use the same ones. */
 import * as l10n from '@vscode/l10n';
-import type { UnavailableApi } from '../core/kubernetes/apiServices';
-import { isPlainName } from '../core/kubernetes/kubectlCommands';
+import type { UnavailableApi } from '#core/kubernetes/apiServices';
+import { isPlainName } from '#core/kubernetes/kubectlCommands';
 import { nameText } from './messageText';
 
 /** Returns why it is unavailable, without a period. */

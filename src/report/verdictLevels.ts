@@ -2,8 +2,8 @@
  * Maps levels to the one scale of severity that reports use. The checks and the audit in `core` keep their own scales,
  * which are part of their JSON.
  */
-import type { AuditSeverity } from '../core/encryption/auditReport';
-import type { CheckStatus } from '../core/health/checkResult';
+import type { AuditSeverity } from '#core/encryption/auditReport';
+import type { CheckStatus } from '#core/health/checkResult';
 import type { Level } from './verdict';
 
 const levels = {

@@ -1,9 +1,9 @@
 /** The sentences of What Changed. They distinguish what is recorded from what is inferred. */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../core/base/collections';
-import { formatLeaseId } from '../core/base/keyValue';
-import { visibleText } from '../core/base/visibleText';
+import { presentItems } from '#core/base/collections';
+import { formatLeaseId } from '#core/base/keyValue';
+import { visibleText } from '#core/base/visibleText';
 import type {
   ChangeTimeline,
   PathStep,
@@ -13,8 +13,8 @@ import type {
   TimelineLine,
   TimelineObject,
   TimelineProblem,
-} from '../core/inspection/changeTimeline';
-import { keyText } from '../core/keyspace/keyText';
+} from '#core/inspection/changeTimeline';
+import { keyText } from '#core/keyspace/keyText';
 import { changeWords, userWords } from './changeWords';
 import { kindText } from './kindText';
 import { durationText, firstNames, keysText, nameText, numberText } from './messageText';

@@ -1,7 +1,7 @@
 /** Opens a cluster with the code that VS Code uses, for front ends that ask no questions. */
 
-import type { ClusterSource } from '../capabilities/source';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import type { ClusterSource } from '#capabilities/source';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { createOpenConnection } from './openConnection';
 import type { OpenedConnection, SecretKind } from './openedConnection';
 import type { RemoteTools } from './tunnels/openRemote';
@@ -34,7 +34,7 @@ export async function openClusterSource(
     isReadOnly,
   }: ClusterOpening = {},
 ): Promise<ClusterSource & Pick<OpenedConnection, 'close'>> {
-  const { openEtcd } = await import('../core/etcd/openEtcd');
+  const { openEtcd } = await import('#core/etcd/openEtcd');
   const open = createOpenConnection({
     openEtcd: options => openEtcd({ ...options, readOnly: isReadOnly || options.readOnly }),
     secrets: { get: async (_, kind) => (kind === 'password' ? password : passphrase), remember: () => undefined },

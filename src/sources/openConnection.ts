@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { clusterSource } from '../capabilities/source';
-import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../core/base/errors';
-import type { EtcdStore, Timeouts } from '../core/etcd/etcdStore';
-import type { EtcdOptions } from '../core/etcd/openEtcd';
-import type { TlsOptions } from '../core/etcd/tlsOptions';
-import type { ClusterCondition } from '../core/health/quorum';
-import { type ConnectionConfiguration, wayText } from '../report/connectionConfiguration';
+import { clusterSource } from '#capabilities/source';
+import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '#core/base/errors';
+import type { EtcdStore, Timeouts } from '#core/etcd/etcdStore';
+import type { EtcdOptions } from '#core/etcd/openEtcd';
+import type { TlsOptions } from '#core/etcd/tlsOptions';
+import type { ClusterCondition } from '#core/health/quorum';
+import { type ConnectionConfiguration, wayText } from '#report/connectionConfiguration';
 import type { OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
 import { readPemFile } from './readPemFile';
 import type { RemoteAccess, RemoteTools } from './tunnels/openRemote';
@@ -178,8 +178,8 @@ async function findCondition(store: EtcdStore, signal: AbortSignal): Promise<Clu
     return { unreachable: [], ...(isOutage(outage) && { outage }) };
   }
   // Most commands never ask for the condition, so they do not load this.
-  const { collectMembers } = await import('../core/health/collectMembers');
-  const { judgeClusterCondition: conditionOf } = await import('../core/health/quorum');
+  const { collectMembers } = await import('#core/health/collectMembers');
+  const { judgeClusterCondition: conditionOf } = await import('#core/health/quorum');
   const condition = conditionOf(await collectMembers(store, { isBrief: true, areEndpointsEnough: true, signal }));
   if (!condition.outage) {
     return condition;

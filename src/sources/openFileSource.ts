@@ -1,16 +1,16 @@
 /** Opens files with the code that VS Code uses, for front ends that ask no questions. */
 
-import type { SnapshotFile } from '../capabilities/capability';
+import type { SnapshotFile } from '#capabilities/capability';
 import {
   type Corruption,
   type FileSource,
   type SnapshotIntegrity,
   snapshotSource,
   walSource,
-} from '../capabilities/source';
-import type { SnapshotStore } from '../core/snapshot/snapshotStore';
-import { readFormat } from '../core/snapshot/unpacking';
-import type { ConnectionConfiguration, LogSources } from '../report/connectionConfiguration';
+} from '#capabilities/source';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import { readFormat } from '#core/snapshot/unpacking';
+import type { ConnectionConfiguration, LogSources } from '#report/connectionConfiguration';
 import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';
 import type { FileOpening } from './files/fileOpening';
 import { closeFile, openSnapshotFile, withPath } from './files/openFile';

@@ -1,7 +1,7 @@
-import type { ClusterSource, Source } from '../capabilities/source';
-import type { HistoryMark } from '../core/etcd/historyMark';
-import type { ClusterCondition } from '../core/health/quorum';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import type { ClusterSource, Source } from '#capabilities/source';
+import type { HistoryMark } from '#core/etcd/historyMark';
+import type { ClusterCondition } from '#core/health/quorum';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 
 /** The password of a user, or the passphrase of a private key. */
 export type SecretKind = 'password' | 'passphrase';

@@ -1,9 +1,9 @@
 import { fstatSync } from 'node:fs';
 import { Socket } from 'node:net';
-import { getOrCreate } from '../core/base/collections';
-import { EtcdscopeError, isEtcdscopeError } from '../core/base/errors';
-import { readTextFile, toUtf8 } from '../core/base/textFile';
-import { frontEnd } from '../report/frontEnd';
+import { getOrCreate } from '#core/base/collections';
+import { EtcdscopeError, isEtcdscopeError } from '#core/base/errors';
+import { readTextFile, toUtf8 } from '#core/base/textFile';
+import { frontEnd } from '#report/frontEnd';
 
 /** In bytes. A bundle of all public authorities has about 250 KB. */
 const maxBytes = 4 * 1024 * 1024;

@@ -4,15 +4,15 @@ import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import type { ReportView } from '../../src/report/reportView';
-import { commandLinePath, runCommandLine } from '../support/commandLine';
-import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
-import { losePage, withRestored } from '../support/etcd/deadMember';
-import { fillLogFile } from '../support/etcd/fillLogFile';
-import type { RunningEtcd } from '../support/etcd/startEtcd';
-import { eventually } from '../support/eventually';
-import { relocateBlock } from '../support/relocateBlock';
-import { temporaryFolder } from '../support/temporaryFolder';
+import type { ReportView } from '#report/reportView';
+import { commandLinePath, runCommandLine } from '#test/support/commandLine';
+import { type ControlPlane, startControlPlane } from '#test/support/controlPlane/startControlPlane';
+import { losePage, withRestored } from '#test/support/etcd/deadMember';
+import { fillLogFile } from '#test/support/etcd/fillLogFile';
+import type { RunningEtcd } from '#test/support/etcd/startEtcd';
+import { eventually } from '#test/support/eventually';
+import { relocateBlock } from '#test/support/relocateBlock';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { createShop, runningShop, shopState, waitForGarbageCollector } from './shop';
 
 /** The time between the backup and the mistake. ETCDSCOPE_WORK_SECONDS sets a longer one. */

@@ -3,10 +3,10 @@ import { execFileSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { runCommandLine } from '../support/commandLine';
-import { findNodePrograms } from '../support/controlPlane/findKubernetes';
-import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
-import { readCells, recordedSnapshot, recordedTables } from '../support/kubectlTables';
+import { runCommandLine } from '#test/support/commandLine';
+import { findNodePrograms } from '#test/support/controlPlane/findKubernetes';
+import { type ControlPlane, startControlPlane } from '#test/support/controlPlane/startControlPlane';
+import { readCells, recordedSnapshot, recordedTables } from '#test/support/kubectlTables';
 import { createTableObjects, tableRequests } from './tableObjects';
 
 describe('the tables of get, beside those of kubectl', function () {

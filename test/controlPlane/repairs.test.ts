@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runCommandLine } from '../support/commandLine';
-import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
-import { eventually } from '../support/eventually';
-import type { AnyObject } from '../support/recordedIncidents';
-import { temporaryFolder } from '../support/temporaryFolder';
+import { runCommandLine } from '#test/support/commandLine';
+import { type ControlPlane, startControlPlane } from '#test/support/controlPlane/startControlPlane';
+import { eventually } from '#test/support/eventually';
+import type { AnyObject } from '#test/support/recordedIncidents';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const widgets = '/apis/example.com/v1/namespaces/default/widgets';

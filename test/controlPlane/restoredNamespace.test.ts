@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText } from '../../src/core/base/bytes';
-import { prefixRange } from '../../src/core/base/keyRange';
-import type { EtcdStore } from '../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../src/core/etcd/openEtcd';
-import { isInNamespace } from '../../src/core/kubernetes/registryObjects';
-import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
-import { runCommandLine } from '../support/commandLine';
-import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
-import { eventually } from '../support/eventually';
-import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
-import { temporaryFolder } from '../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { isInNamespace } from '#core/kubernetes/registryObjects';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { runCommandLine } from '#test/support/commandLine';
+import { type ControlPlane, startControlPlane } from '#test/support/controlPlane/startControlPlane';
+import { eventually } from '#test/support/eventually';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { createShop, ownedUids, runningShop, type ShopState, shopState, waitForGarbageCollector } from './shop';
 
 /** Each is restored from the source that it is named after. */

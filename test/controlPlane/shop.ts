@@ -1,8 +1,8 @@
 /** A small application: a Deployment with a Service, and a StatefulSet that owns its volume claims and a Secret. */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import type { ApiClient } from '../support/controlPlane/apiClient';
-import { eventually } from '../support/eventually';
+import type { ApiClient } from '#test/support/controlPlane/apiClient';
+import { eventually } from '#test/support/eventually';
 
 const replicas = 2;
 const password = Buffer.from('correct horse').toString('base64');

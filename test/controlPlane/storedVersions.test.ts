@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { WriteHazards } from '../../src/capabilities/values/shared/writeHazards';
-import { bytesFromText } from '../../src/core/base/bytes';
-import type { EtcdStore } from '../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../src/core/etcd/openEtcd';
-import { placesOf } from '../../src/core/kubernetes/objectKinds';
-import { knownKinds } from '../../src/core/kubernetes/schema';
-import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
-import type { AnyObject } from '../support/recordedIncidents';
+import { WriteHazards } from '#capabilities/values/shared/writeHazards';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { placesOf } from '#core/kubernetes/objectKinds';
+import { knownKinds } from '#core/kubernetes/schema';
+import { type ControlPlane, startControlPlane } from '#test/support/controlPlane/startControlPlane';
+import type { AnyObject } from '#test/support/recordedIncidents';
 
 interface Resource {
   readonly apiVersion: string;

@@ -3,8 +3,8 @@
  * status.
  */
 
-import type { ApiClient } from '../support/controlPlane/apiClient';
-import { retryWhile } from '../support/eventually';
+import type { ApiClient } from '#test/support/controlPlane/apiClient';
+import { retryWhile } from '#test/support/eventually';
 
 interface Staged {
   readonly metadata?: object;

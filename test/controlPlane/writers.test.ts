@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runCommandLine } from '../support/commandLine';
-import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
-import { eventually } from '../support/eventually';
-import type { AnyObject } from '../support/recordedIncidents';
+import { runCommandLine } from '#test/support/commandLine';
+import { type ControlPlane, startControlPlane } from '#test/support/controlPlane/startControlPlane';
+import { eventually } from '#test/support/eventually';
+import type { AnyObject } from '#test/support/recordedIncidents';
 
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { repositoryRoot } from '../support/repositoryRoot';
-import { temporaryFolder } from '../support/temporaryFolder';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { installedPackage } from './support/installedPackage';
 import { useWorkbench } from './support/journey';
 import { panelPage } from './support/panel';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
-import { presentItems } from '../../src/core/base/collections';
-import { eventually } from '../support/eventually';
+import { presentItems } from '#core/base/collections';
+import { eventually } from '#test/support/eventually';
 import { waitForActiveTab, waitForEditorText } from './support/editor';
 import { historyRow } from './support/history';
 import { useWorkbench } from './support/journey';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../src/core/base/bytes';
-import { eventually } from '../support/eventually';
-import { type Production, startProduction } from '../support/production/startProduction';
-import { busyDeployment, readField, updateField } from '../support/production/workload';
+import { bytesFromText } from '#core/base/bytes';
+import { eventually } from '#test/support/eventually';
+import { type Production, startProduction } from '#test/support/production/startProduction';
+import { busyDeployment, readField, updateField } from '#test/support/production/workload';
 import { replaceLine, save, waitForActiveTab, waitForDirty, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';
 import { dialogText, pressDialogButton } from './support/messages';

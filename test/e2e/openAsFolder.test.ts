@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { bytesFromText } from '../../src/core/base/bytes';
-import { openEtcd } from '../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { showDeleted } from './support/history';
 import { useWorkbench } from './support/journey';
 import { dialogText, pressDialogButton, waitForNotification } from './support/messages';

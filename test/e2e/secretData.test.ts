@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { openEtcd } from '../../src/core/etcd/openEtcd';
-import { lastApplied } from '../../src/core/kubernetes/shownValue';
-import { type RunningEtcd, startEtcd } from '../support/etcd';
-import { eventually } from '../support/eventually';
-import { storedKeys } from '../support/kubernetesA';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { lastApplied } from '#core/kubernetes/shownValue';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { storedKeys } from '#test/support/kubernetesA';
 import { assertAccessible } from './support/accessibility';
 import { activeEditor, waitForActiveTab, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';

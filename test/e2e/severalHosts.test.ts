@@ -1,5 +1,5 @@
-import { orSkip } from '../support/reach/debianPrograms';
-import { type LoopbackNodes, startLoopbackNodes } from '../support/reach/loopbackNodes';
+import { orSkip } from '#test/support/reach/debianPrograms';
+import { type LoopbackNodes, startLoopbackNodes } from '#test/support/reach/loopbackNodes';
 import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';

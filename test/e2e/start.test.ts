@@ -5,11 +5,11 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
-import { launchChromium } from '../support/browser/chromium';
-import { skip } from '../support/skip';
-import { testResultsDirectory } from '../support/testResults';
-import { UnavailableError } from '../support/unavailableError';
-import { installVscodeServer } from '../support/vscode/vscodeInstallation';
+import { launchChromium } from '#test/support/browser/chromium';
+import { skip } from '#test/support/skip';
+import { testResultsDirectory } from '#test/support/testResults';
+import { UnavailableError } from '#test/support/unavailableError';
+import { installVscodeServer } from '#test/support/vscode/vscodeInstallation';
 import { treeRow, treeTexts } from './support/tree';
 
 /** What `npm start` does once everything is built, in a process that finds no etcd. It ends with its standard input. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { delimiter, join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { bytesFromText } from '../../src/core/base/bytes';
-import { openEtcd } from '../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../support/etcd';
-import { eventually } from '../support/eventually';
-import { orSkip } from '../support/reach/debianPrograms';
-import { type KubeApi, pod, secret, startKubeApi, staticEtcdPod } from '../support/reach/kubeApi';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { orSkip } from '#test/support/reach/debianPrograms';
+import { type KubeApi, pod, secret, startKubeApi, staticEtcdPod } from '#test/support/reach/kubeApi';
 import {
   behindSsh,
   hiddenHost,
@@ -16,7 +16,7 @@ import {
   sshPassphrase,
   startApiServerLookalike,
   startSshServer,
-} from '../support/reach/sshServer';
+} from '#test/support/reach/sshServer';
 import { closeAllEditors } from './support/editor';
 import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';

@@ -3,8 +3,8 @@ import { basename, join } from 'node:path';
 import { format } from 'node:util';
 import { takeCoverage } from 'node:v8';
 import Mocha from 'mocha';
-import CountingReporter from '../support/countingReporter';
-import { outputMark } from '../support/outputMark';
+import CountingReporter from '#test/support/countingReporter';
+import { outputMark } from '#test/support/outputMark';
 import { noteShownParts } from './shownParts';
 
 /**

@@ -3,12 +3,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import Mocha from 'mocha';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../src/core/base/bytes';
-import { commands } from '../../src/manifest/commands';
-import type { TableFrame } from '../../src/protocol/tableMessages';
-import { measureNode } from '../bench/large/measureProgram';
-import { commandLinePath } from '../support/commandLine';
-import { median, timed } from '../support/sideBySide';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import type { TableFrame } from '#protocol/tableMessages';
+import { measureNode } from '#test/bench/large/measureProgram';
+import { commandLinePath } from '#test/support/commandLine';
+import { median, timed } from '#test/support/sideBySide';
 import { visiblePage } from './shownParts';
 import { setConnections, untilConnected } from './testConnections';
 

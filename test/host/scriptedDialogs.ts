@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { skip } from '../support/skip';
-import { undoAtEnd } from '../support/undoAtEnd';
+import { skip } from '#test/support/skip';
+import { undoAtEnd } from '#test/support/undoAtEnd';
 
 /** Receives the arguments of the function of `vscode.window`, and returns its result. Undefined closes the dialog. */
 type Answer = (...args: never[]) => unknown;

@@ -6,10 +6,10 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
-import { commands } from '../../src/manifest/commands';
-import type { MessageToPanel } from '../../src/protocol/messages';
-import type { AnyReport, ListPage, ListRow } from '../../src/report/reportView';
-import { assertSome, eventually } from '../support/eventually';
+import { commands } from '#manifest/commands';
+import type { MessageToPanel } from '#protocol/messages';
+import type { AnyReport, ListPage, ListRow } from '#report/reportView';
+import { assertSome, eventually } from '#test/support/eventually';
 import { acceptUntilEnd } from './connections/quickInput';
 import { replaceInWindow, scriptDialogs } from './scriptedDialogs';
 

@@ -1,15 +1,15 @@
 /** A real cluster that the window is connected to, and helpers for the window's documents. */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../src/core/base/bytes';
-import type { KeyValue } from '../../src/core/base/keyValue';
-import type { EtcdStore } from '../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../src/core/etcd/openEtcd';
-import { extensionId } from '../../src/manifest/ids';
-import { uriFromKey } from '../../src/vscode/shared/targets/keyUri';
-import { type RunningEtcd, startEtcd } from '../support/etcd';
-import { assertSome, eventually } from '../support/eventually';
-import { startTcpProxy } from '../support/tcpProxy';
+import { bytesFromText } from '#core/base/bytes';
+import type { KeyValue } from '#core/base/keyValue';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { extensionId } from '#manifest/ids';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { assertSome, eventually } from '#test/support/eventually';
+import { startTcpProxy } from '#test/support/tcpProxy';
+import { uriFromKey } from '#vscode/shared/targets/keyUri';
 import { setConnections, untilConnected } from './testConnections';
 
 export interface TestCluster {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { commands } from '../../src/manifest/commands';
-import { settings } from '../../src/manifest/ids';
-import { eventually } from '../support/eventually';
+import { commands } from '#manifest/commands';
+import { settings } from '#manifest/ids';
+import { eventually } from '#test/support/eventually';
 
 /** Writes the setting; undefined removes it. */
 export async function setConnections(entries: unknown): Promise<void> {

@@ -5,17 +5,17 @@
 
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { extensionId } from '../../src/manifest/ids';
-import { createAtRestValues } from '../../src/vscode/shared/atRest/createAtRestValues';
-import { PlaintextSecrets } from '../../src/vscode/shared/atRest/plaintextSecrets';
-import { ClusterStatus } from '../../src/vscode/shared/connections/clusterStatus';
-import type { Connection, Connections } from '../../src/vscode/shared/connections/connection';
-import type { Log } from '../../src/vscode/shared/log';
-import type { Services } from '../../src/vscode/shared/services';
-import { Journal } from '../../src/vscode/shared/storedJournal';
-import { createKeyChanges } from '../../src/vscode/shared/writes/keyChanges';
-import { RecentWrites } from '../../src/vscode/shared/writes/recentWrites';
-import { connectedTo, sourceOver } from '../support/sources';
+import { extensionId } from '#manifest/ids';
+import { connectedTo, sourceOver } from '#test/support/sources';
+import { createAtRestValues } from '#vscode/shared/atRest/createAtRestValues';
+import { PlaintextSecrets } from '#vscode/shared/atRest/plaintextSecrets';
+import { ClusterStatus } from '#vscode/shared/connections/clusterStatus';
+import type { Connection, Connections } from '#vscode/shared/connections/connection';
+import type { Log } from '#vscode/shared/log';
+import type { Services } from '#vscode/shared/services';
+import { Journal } from '#vscode/shared/storedJournal';
+import { createKeyChanges } from '#vscode/shared/writes/keyChanges';
+import { RecentWrites } from '#vscode/shared/writes/recentWrites';
 
 export function servicesOver(
   reader: Parameters<typeof sourceOver>[0],

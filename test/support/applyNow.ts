@@ -1,5 +1,5 @@
-import type { ChangeControl, ChangeOutcome, ClusterChange } from '../../src/capabilities/clusterChange';
-import { writerKey } from '../../src/core/etcd/writerKey';
+import type { ChangeControl, ChangeOutcome, ClusterChange } from '#capabilities/clusterChange';
+import { writerKey } from '#core/etcd/writerKey';
 
 /** Carries out a change without its question. Returns undefined if it has nothing to do. */
 export async function applyNow<Outcome extends ChangeOutcome>(

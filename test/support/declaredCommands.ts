@@ -1,8 +1,8 @@
 /** Where a user finds each command, according to package.json. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { contributions } from '../../src/manifest/generateManifest';
-import { twinSuffix } from '../../src/manifest/ids';
+import type { contributions } from '#manifest/generateManifest';
+import { twinSuffix } from '#manifest/ids';
 import { repositoryRoot } from './repositoryRoot';
 
 const read = (name: string) => JSON.parse(readFileSync(join(repositoryRoot, name), 'utf8'));

@@ -1,10 +1,10 @@
-import { deletedReport } from '../../src/capabilities/recovery/deleted/deletedReport';
-import type { LinkedDeletion } from '../../src/capabilities/recovery/deleted/deletionGroups';
-import type { SearchedSource } from '../../src/capabilities/recovery/deleted/locateDeleted';
-import type { DeletedSearch } from '../../src/capabilities/recovery/deleted/searchDeleted';
-import { deletedRows, type SelectedDeletions } from '../../src/capabilities/recovery/deleted/selectDeleted';
-import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
-import type { AnyReport } from '../../src/report/reportView';
+import { deletedReport } from '#capabilities/recovery/deleted/deletedReport';
+import type { LinkedDeletion } from '#capabilities/recovery/deleted/deletionGroups';
+import type { SearchedSource } from '#capabilities/recovery/deleted/locateDeleted';
+import type { DeletedSearch } from '#capabilities/recovery/deleted/searchDeleted';
+import { deletedRows, type SelectedDeletions } from '#capabilities/recovery/deleted/selectDeleted';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import type { AnyReport } from '#report/reportView';
 
 /** Returns a deleted key whose last value was written just before its deletion. */
 export function deletedKey(key: string, revision: number, more: Partial<LinkedDeletion> = {}): LinkedDeletion {

@@ -1,12 +1,12 @@
 /** Fact sheets of clusters that are well, to be changed where a test wants trouble. */
 
-import type { CheckStatus } from '../../src/core/health/checkResult';
-import { evaluateHealth } from '../../src/core/health/evaluateHealth';
-import type { HealthFacts, MemberFacts, Problem } from '../../src/core/health/healthFacts';
-import type { CheckId } from '../../src/core/health/healthReport';
-import type { Histogram } from '../../src/core/health/histogram';
-import type { MemberMetrics } from '../../src/core/health/memberMetrics';
-import { quorumOf } from '../../src/core/health/quorum';
+import type { CheckStatus } from '#core/health/checkResult';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { HealthFacts, MemberFacts, Problem } from '#core/health/healthFacts';
+import type { CheckId } from '#core/health/healthReport';
+import type { Histogram } from '#core/health/histogram';
+import type { MemberMetrics } from '#core/health/memberMetrics';
+import { quorumOf } from '#core/health/quorum';
 
 export const takenAt = Date.parse('2026-11-21T03:00:00Z');
 const day = 24 * 60 * 60 * 1000;

@@ -1,5 +1,5 @@
 /** Values that mean harm: damaged ones, and the largest that etcd takes of every kind that could be slow. */
-import { bytesFromText, concatBytes } from '../../src/core/base/bytes';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
 import type { SeededRandom } from './seededRandom';
 
 /** Bytes of etcd's largest request by default (--max-request-bytes), with room for the key. */

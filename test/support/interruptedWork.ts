@@ -5,17 +5,17 @@
 import { spawn } from 'node:child_process';
 import { writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesFromText } from '../../src/core/base/bytes';
-import { recordFolderProcess } from '../../src/core/base/ownFolders';
-import { replacePrivateFile } from '../../src/core/base/partialFiles';
-import { openEtcd } from '../../src/core/etcd/openEtcd';
-import { exportFolder } from '../../src/core/inspection/exportFolder';
-import { saveSnapshot } from '../../src/core/operations/saveSnapshot';
-import { applyChanges } from '../../src/core/writes/applyChanges';
-import { runWithJournal } from '../../src/core/writes/changeJournal';
-import { planChanges } from '../../src/core/writes/changePlan';
-import { moveKeys } from '../../src/core/writes/moveKeys';
-import { guardedFolder } from '../../src/vscode/backups/guardedFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { recordFolderProcess } from '#core/base/ownFolders';
+import { replacePrivateFile } from '#core/base/partialFiles';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { exportFolder } from '#core/inspection/exportFolder';
+import { saveSnapshot } from '#core/operations/saveSnapshot';
+import { applyChanges } from '#core/writes/applyChanges';
+import { runWithJournal } from '#core/writes/changeJournal';
+import { planChanges } from '#core/writes/changePlan';
+import { moveKeys } from '#core/writes/moveKeys';
+import { guardedFolder } from '#vscode/backups/guardedFolder';
 import { freePorts } from './etcd';
 
 export type WorkName =

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import type { EtcdStore } from '../../src/core/etcd/etcdStore';
+import type { EtcdStore } from '#core/etcd/etcdStore';
 import { repositoryRoot } from './repositoryRoot';
 
 const folder = join(repositoryRoot, 'test/fixtures/kubernetes-a');

@@ -1,11 +1,11 @@
 /** Makes a large cluster from kubernetes-a, by copying its namespaces under other names of the same length. */
 
 import { createHash } from 'node:crypto';
-import { bytesFromText, latin1FromBytes } from '../../src/core/base/bytes';
-import { openEtcd } from '../../src/core/etcd/openEtcd';
-import { decodeValue } from '../../src/core/kubernetes/decodeValue';
-import { hasEnvelope } from '../../src/core/kubernetes/objectEnvelope';
-import { renderYaml } from '../../src/core/kubernetes/renderValue';
+import { bytesFromText, latin1FromBytes } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { hasEnvelope } from '#core/kubernetes/objectEnvelope';
+import { renderYaml } from '#core/kubernetes/renderValue';
 import { type StoredKey, storedKeys } from './kubernetesA';
 
 const namespaces = ['observability', 'payments', 'shop', 'tenant-a'];

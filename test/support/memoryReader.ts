@@ -1,15 +1,9 @@
-import { bytesFromText, compareBytes, equalBytes } from '../../src/core/base/bytes';
-import { EtcdscopeError, throwIfAborted } from '../../src/core/base/errors';
-import { endOfKeyspace } from '../../src/core/base/keyRange';
-import {
-  type CallOptions,
-  type KeyValue,
-  noValue,
-  type RangeRequest,
-  type RangeResult,
-} from '../../src/core/base/keyValue';
-import { type KeyspaceReader, maxRangesTogether } from '../../src/core/keyspace/keyspaceReader';
-import { registryPrefixes } from '../../src/core/kubernetes/registryPath';
+import { bytesFromText, compareBytes, equalBytes } from '#core/base/bytes';
+import { EtcdscopeError, throwIfAborted } from '#core/base/errors';
+import { endOfKeyspace } from '#core/base/keyRange';
+import { type CallOptions, type KeyValue, noValue, type RangeRequest, type RangeResult } from '#core/base/keyValue';
+import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
 
 /** What was asked of a reader: the measure of how much work an algorithm causes. */
 export interface ReaderWork {

@@ -4,17 +4,17 @@
  * Real nodes check it: see test/nodes.
  */
 
-import { EtcdscopeError } from '../../src/core/base/errors';
-import type { HashFacts } from '../../src/core/health/healthFacts';
-import { decideMemberState, findDivergedMembers, type MemberObservation } from '../../src/core/health/memberState';
-import { assumeSetup } from '../../src/core/nodes/distributions';
-import type { NodeShell } from '../../src/core/nodes/nodeShell';
-import type { NodeStep } from '../../src/core/nodes/nodeStep';
-import { journalFile } from '../../src/core/repair/earlierRepair';
-import { findEarlierRepair, type RepairJournal } from '../../src/core/repair/internal/repairJournal';
-import type { ObservedCluster, ObservedMember } from '../../src/core/repair/observedCluster';
-import { refuseRepair } from '../../src/core/repair/repairRefusal';
-import { type RepairFailure, type RepairRun, runRepair } from '../../src/core/repair/runRepair';
+import { EtcdscopeError } from '#core/base/errors';
+import type { HashFacts } from '#core/health/healthFacts';
+import { decideMemberState, findDivergedMembers, type MemberObservation } from '#core/health/memberState';
+import { assumeSetup } from '#core/nodes/distributions';
+import type { NodeShell } from '#core/nodes/nodeShell';
+import type { NodeStep } from '#core/nodes/nodeStep';
+import { journalFile } from '#core/repair/earlierRepair';
+import { findEarlierRepair, type RepairJournal } from '#core/repair/internal/repairJournal';
+import type { ObservedCluster, ObservedMember } from '#core/repair/observedCluster';
+import { refuseRepair } from '#core/repair/repairRefusal';
+import { type RepairFailure, type RepairRun, runRepair } from '#core/repair/runRepair';
 
 /** `changed` has a different value, `restored` a separate history, and `founded` an empty cluster. */
 type Data = 'good' | 'changed' | 'restored' | 'founded' | 'corrupted' | 'none';

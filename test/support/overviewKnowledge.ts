@@ -1,5 +1,5 @@
-import type { ClusterKnowledge } from '../../src/capabilities/health/overview/overviewView';
-import type { EtcdStore } from '../../src/core/etcd/etcdStore';
+import type { ClusterKnowledge } from '#capabilities/health/overview/overviewView';
+import type { EtcdStore } from '#core/etcd/etcdStore';
 import { storedKeys } from './kubernetesA';
 
 /** Returns what an Overview knows of a connected cluster. */

@@ -1,5 +1,5 @@
-import { bytesFromText } from '../../src/core/base/bytes';
-import type { KeyValue } from '../../src/core/base/keyValue';
+import { bytesFromText } from '#core/base/bytes';
+import type { KeyValue } from '#core/base/keyValue';
 
 /** Returns ConfigMaps with the names 000, 001 and so on. The first one owns all others. */
 export function ownedObjects(namespace: string, count: number): readonly Pick<KeyValue, 'key' | 'value'>[] {

@@ -1,5 +1,5 @@
-import { capabilities, capabilityNames } from '../../src/capabilities';
-import { examples } from '../../src/cli/help';
+import { capabilities, capabilityNames } from '#capabilities/index';
+import { examples } from '#cli/help';
 
 /**
  * Returns the first example of each command that reads a live cluster. None of them names a source, and each has an

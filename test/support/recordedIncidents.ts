@@ -1,13 +1,13 @@
 /** The recorded incidents of test/fixtures/incidents, and invented ones on the same cluster. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { KeyValue, RangeRequest, RangeResult } from '../../src/core/base/keyValue';
-import { isInRange } from '../../src/core/keyspace/spans';
-import type { Write, WriteHistory, WriteSpan } from '../../src/core/keyspace/writeHistory';
-import { decodeValue } from '../../src/core/kubernetes/decodeValue';
-import { encodeEdit } from '../../src/core/kubernetes/internal/encode/encodeEdit';
-import { openWriteAheadLog } from '../../src/core/snapshot/openWriteAheadLog';
-import type { WriteAheadLog } from '../../src/core/snapshot/writeAheadLog';
+import type { KeyValue, RangeRequest, RangeResult } from '#core/base/keyValue';
+import { isInRange } from '#core/keyspace/spans';
+import type { Write, WriteHistory, WriteSpan } from '#core/keyspace/writeHistory';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
+import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
 import { repositoryRoot } from './repositoryRoot';
 import { temporaryFolder } from './temporaryFolder';
 

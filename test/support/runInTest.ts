@@ -1,7 +1,7 @@
-import type { Answer } from '../../src/capabilities/answer';
-import type { Capability, Sources } from '../../src/capabilities/capability';
-import { type Host, type Opened, runCapability } from '../../src/capabilities/runCapability';
-import type { Button } from '../../src/report/buttons';
+import type { Answer } from '#capabilities/answer';
+import type { Capability, Sources } from '#capabilities/capability';
+import { type Host, type Opened, runCapability } from '#capabilities/runCapability';
+import type { Button } from '#report/buttons';
 
 /** Returns the host of a terminal that has no keys, logs or other sources, unless `host` gives them. */
 export function createTestHost(host: Partial<Host> = {}): Host {

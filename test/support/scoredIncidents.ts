@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { presentItems } from '../../src/core/base/collections';
+import { presentItems } from '#core/base/collections';
 import { repositoryRoot } from './repositoryRoot';
 
 /** A recording with one incident, as the person who staged it has described it. */

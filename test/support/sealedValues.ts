@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ConnectionVaults } from '../../src/capabilities/encryption/shared/vaultsByConnection';
-import { encryptAtRest } from '../../src/core/encryption/encryptAtRest';
-import { parseEncryptionConfiguration } from '../../src/core/encryption/parseEncryptionConfiguration';
-import type { Connection } from '../../src/vscode/shared/connections/connection';
+import { ConnectionVaults } from '#capabilities/encryption/shared/vaultsByConnection';
+import { encryptAtRest } from '#core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import type { Connection } from '#vscode/shared/connections/connection';
 import { temporaryFolder } from './temporaryFolder';
 
 export interface SealedValues {

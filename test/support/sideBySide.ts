@@ -119,7 +119,7 @@ export async function inOwnProcess(script: string, build: string, ...args: strin
   return JSON.parse(stdout) ?? undefined;
 }
 
-export type Core = typeof import('../../src/core');
+export type Core = typeof import('#core/index');
 
 /**
  * The other end of {@link inOwnProcess}. `measure` gets `core` as it ships in that build, whose threads load one file

@@ -1,10 +1,10 @@
-import { clusterSource, type Source, snapshotSource, walSource } from '../../src/capabilities/source';
-import type { EtcdStore } from '../../src/core/etcd/etcdStore';
-import type { KeyspaceReader } from '../../src/core/keyspace/keyspaceReader';
-import type { SnapshotStore } from '../../src/core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '../../src/core/snapshot/writeAheadLog';
-import type { ConnectionConfiguration } from '../../src/report/connectionConfiguration';
-import type { Connection } from '../../src/vscode/shared/connections/connection';
+import { clusterSource, type Source, snapshotSource, walSource } from '#capabilities/source';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { Connection } from '#vscode/shared/connections/connection';
 
 /** Sources and connections over what a test has opened. */
 const lab: ConnectionConfiguration = { id: 'lab', name: 'lab', endpoints: [] };

@@ -1,4 +1,4 @@
-import { bytesFromText } from '../../src/core/base/bytes';
+import { bytesFromText } from '#core/base/bytes';
 
 export interface PodFacts {
   readonly namespace: string;

@@ -1,5 +1,5 @@
-import { bytesFromText } from '../../src/core/base/bytes';
-import type { TableRow } from '../../src/vscode/browse/table/rowCells';
+import { bytesFromText } from '#core/base/bytes';
+import type { TableRow } from '#vscode/browse/table/rowCells';
 
 /** Returns a row of a table with its name and a status as cells. Every status but `Running` is a problem. */
 export function tableRow(name: string, status: string, createRevision = 1n): TableRow {

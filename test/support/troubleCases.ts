@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { diagnoseCapability } from '../../src/capabilities/diagnosis';
-import { type Diagnosis, diagnose } from '../../src/core/diagnosis/diagnose';
-import { archiveEntries } from '../../src/core/snapshot/archiveEntries';
-import { textOfReport } from '../../src/report/writers/reportText';
+import { diagnoseCapability } from '#capabilities/diagnosis/index';
+import { type Diagnosis, diagnose } from '#core/diagnosis/diagnose';
+import { archiveEntries } from '#core/snapshot/archiveEntries';
+import { textOfReport } from '#report/writers/reportText';
 import { repositoryRoot } from './repositoryRoot';
 
 const folder = join(repositoryRoot, 'test/fixtures/trouble');

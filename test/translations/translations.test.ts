@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
-import { repositoryRoot } from '../support/repositoryRoot';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 type Texts = Readonly<Record<string, string>>;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { hostileTexts } from '../support/hostileTexts';
-import { largeValues } from '../support/hostileValues';
-import { type HostileWork, workOnTexts, workOnValues } from '../support/hostileWork';
-import { processorTime } from '../support/processorTime';
+import { hostileTexts } from '#test/support/hostileTexts';
+import { largeValues } from '#test/support/hostileValues';
+import { type HostileWork, workOnTexts, workOnValues } from '#test/support/hostileWork';
+import { processorTime } from '#test/support/processorTime';
 
 /** Characters, or bytes. In small steps, which end what would take hours for the last before it begins. */
 const sizes = [1024, 4096, 16_384, 65_536] as const;

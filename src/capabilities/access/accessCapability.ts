@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../core/base/collections';
-import { throwIfAborted } from '../../core/base/errors';
-import type { Access } from '../../core/etcd/accessRights';
-import { keyText } from '../../core/keyspace/keyText';
-import type { KeyPermission } from '../../core/keyspace/readableKeyspace';
-import { isInRange } from '../../core/keyspace/spans';
-import { buildTable, type TableColumn } from '../../report/buildTable';
-import { about, type ButtonAbout, type PlainButton } from '../../report/buttons';
-import { keyFromInput, quoted } from '../../report/keyInput';
-import { andMore, numberText, shortened } from '../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import { throwIfAborted } from '#core/base/errors';
+import type { Access } from '#core/etcd/accessRights';
+import { keyText } from '#core/keyspace/keyText';
+import type { KeyPermission } from '#core/keyspace/readableKeyspace';
+import { isInRange } from '#core/keyspace/spans';
+import { buildTable, type TableColumn } from '#report/buildTable';
+import { about, type ButtonAbout, type PlainButton } from '#report/buttons';
+import { keyFromInput, quoted } from '#report/keyInput';
+import { andMore, numberText, shortened } from '#report/messageText';
 import {
   againAction,
   exportAction,
@@ -16,8 +16,8 @@ import {
   type ReportAction,
   type ReportSection,
   type ReportView,
-} from '../../report/reportView';
-import type { NotGoodVerdict } from '../../report/verdict';
+} from '#report/reportView';
+import type { NotGoodVerdict } from '#report/verdict';
 import { type Capability, inputOf, jsonFormat } from '../capability';
 import { nameField, namespaceFields } from '../nameFields';
 import { isSurprising, namesText, rangeText, rightsText, root, usersOf, warnAboutRange } from './permissionTexts';

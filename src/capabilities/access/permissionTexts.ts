@@ -1,12 +1,12 @@
 /** Describes permissions in words, and detects those that cover different keys than they seem to. */
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, concatBytes, equalBytes } from '../../core/base/bytes';
-import { endOfKeyspace, type KeyRange, nextKey, prefixEnd } from '../../core/base/keyRange';
-import type { Access } from '../../core/etcd/accessRights';
-import { delimitersFrom } from '../../core/keyspace/delimiters';
-import type { KeyPermission } from '../../core/keyspace/readableKeyspace';
-import { quoted } from '../../report/keyInput';
-import { firstNames, shortened } from '../../report/messageText';
+import { bytesFromText, concatBytes, equalBytes } from '#core/base/bytes';
+import { endOfKeyspace, type KeyRange, nextKey, prefixEnd } from '#core/base/keyRange';
+import type { Access } from '#core/etcd/accessRights';
+import { delimitersFrom } from '#core/keyspace/delimiters';
+import type { KeyPermission } from '#core/keyspace/readableKeyspace';
+import { quoted } from '#report/keyInput';
+import { firstNames, shortened } from '#report/messageText';
 import type { ClusterSource } from '../source';
 
 /** The name of the role that can do everything, and of the user that must have it. */

@@ -1,10 +1,10 @@
-import { bytesFromText } from '../../core/base/bytes';
-import { EtcdscopeError } from '../../core/base/errors';
-import { keyText } from '../../core/keyspace/keyText';
-import { isEncryptedAtRest } from '../../core/kubernetes/atRestLabel';
-import type { DecodedValue } from '../../core/kubernetes/decodedValue';
-import { type RenderOptions, renderJson, renderYaml } from '../../core/kubernetes/renderValue';
-import { decodeContent } from '../../core/kubernetes/unpackValue';
+import { bytesFromText } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { keyText } from '#core/keyspace/keyText';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { type RenderOptions, renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { decodeContent } from '#core/kubernetes/unpackValue';
 import type { RunContext } from '../capability';
 import { readEtcdctlJson, readHexDump } from './pastedValues';
 

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { sumOf } from '../../core/base/collections';
-import { nameText, numberText } from '../../report/messageText';
-import type { ReportSection, ReportView } from '../../report/reportView';
+import { sumOf } from '#core/base/collections';
+import { nameText, numberText } from '#report/messageText';
+import type { ReportSection, ReportView } from '#report/reportView';
 import { pageText } from '../listed';
 import { sourceHeader } from '../sourceFacts';
 import { utcTimeText } from '../timeSpanTexts';

@@ -1,8 +1,8 @@
 /** The forms in which people copy values out of etcd: they survive a terminal and a ticket. */
 
-import { textFromBytes } from '../../core/base/bytes';
-import type { KeyValue } from '../../core/base/keyValue';
-import { objectAt, objectsAt, textAt, tryParseJson } from '../../core/kubernetes/json';
+import { textFromBytes } from '#core/base/bytes';
+import type { KeyValue } from '#core/base/keyValue';
+import { objectAt, objectsAt, textAt, tryParseJson } from '#core/kubernetes/json';
 
 /** Returns the keys in the output of `etcdctl get -w json`, which has them in base64; undefined for any other input. */
 export function readEtcdctlJson(output: Buffer): readonly Pick<KeyValue, 'key' | 'value'>[] | undefined {

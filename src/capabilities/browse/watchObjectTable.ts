@@ -1,12 +1,12 @@
 /** Prints a table, and then a line for each change, as `kubectl get --watch` does. */
 
 import * as l10n from '@vscode/l10n';
-import { onAbort } from '../../core/base/abortSignals';
-import { EtcdscopeError } from '../../core/base/errors';
-import { type Freshness, LiveRows, type LiveScope, type RowChange } from '../../core/etcd/liveRows';
-import { isFatalToConnection } from '../../core/etcd/watchKeys';
-import type { ObjectCells } from '../../core/inspection/objectCells';
-import { numberText } from '../../report/messageText';
+import { onAbort } from '#core/base/abortSignals';
+import { EtcdscopeError } from '#core/base/errors';
+import { type Freshness, LiveRows, type LiveScope, type RowChange } from '#core/etcd/liveRows';
+import { isFatalToConnection } from '#core/etcd/watchKeys';
+import type { ObjectCells } from '#core/inspection/objectCells';
+import { numberText } from '#report/messageText';
 import type { RunContext } from '../capability';
 import { currentStore, type Source } from '../source';
 import { utcTimeText } from '../timeSpanTexts';

@@ -1,12 +1,12 @@
-import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import type { Finding } from '../../core/diagnosis/finding';
-import { inferSetup } from '../../core/diagnosis/inferSetup';
-import type { KnownMember } from '../../core/diagnosis/knownMember';
-import { distributionOf } from '../../core/nodes/distributions';
-import type { NodeSetup } from '../../core/nodes/nodeSetup';
-import type { NodeStep } from '../../core/nodes/nodeStep';
-import { quotedText, shortened, textLanguage } from '../../report/messageText';
-import { dateTimeText } from '../../report/timeText';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import type { Finding } from '#core/diagnosis/finding';
+import { inferSetup } from '#core/diagnosis/inferSetup';
+import type { KnownMember } from '#core/diagnosis/knownMember';
+import { distributionOf } from '#core/nodes/distributions';
+import type { NodeSetup } from '#core/nodes/nodeSetup';
+import type { NodeStep } from '#core/nodes/nodeStep';
+import { quotedText, shortened, textLanguage } from '#report/messageText';
+import { dateTimeText } from '#report/timeText';
 import { namesOfMembers, type Remedy } from './remedies';
 
 export interface CauseText extends Remedy {

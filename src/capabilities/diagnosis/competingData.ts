@@ -1,10 +1,10 @@
 /** Members that have different data, while no majority shows which is right. Only a person can decide that. */
 
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../../core/base/collections';
-import { shellWord } from '../../core/base/shellQuoting';
-import type { DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
-import type { KnownMember } from '../../core/diagnosis/knownMember';
+import { groupBy } from '#core/base/collections';
+import { shellWord } from '#core/base/shellQuoting';
+import type { DiagnosedCluster } from '#core/diagnosis/diagnosedCluster';
+import type { KnownMember } from '#core/diagnosis/knownMember';
 
 /** Returns the members that answer, grouped by their data. */
 export function listSides({ members }: DiagnosedCluster): readonly (readonly KnownMember[])[] {

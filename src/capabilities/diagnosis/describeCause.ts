@@ -1,12 +1,12 @@
 /** Puts a cause or a symptom into words, for a diagnosis and for a repair. */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../core/base/collections';
-import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
-import { areOutvoted } from '../../core/diagnosis/membership';
-import { nameRun } from '../../core/nodes/nodeStep';
-import { comment, printSteps, untriedText } from '../../report/printSteps';
+import { presentItems } from '#core/base/collections';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import type { CauseId, Finding, SymptomId } from '#core/diagnosis/finding';
+import { areOutvoted } from '#core/diagnosis/membership';
+import { nameRun } from '#core/nodes/nodeStep';
+import { comment, printSteps, untriedText } from '#report/printSteps';
 import { type CauseText, type Words, wordsOf } from './causeText';
 import { describeDefect, endingTexts } from './endingTexts';
 import { hostCauseTexts } from './hostCauseTexts';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError, hasCode } from '../../core/base/errors';
-import type { Shape, ShapeType } from '../../core/base/shape';
-import { type Diagnosis, diagnose } from '../../core/diagnosis/diagnose';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import type { Shape, ShapeType } from '#core/base/shape';
+import { type Diagnosis, diagnose } from '#core/diagnosis/diagnose';
 import { type Capability, field, inputOf, jsonFormat } from '../capability';
 import { diagnosisData } from './diagnosisData';
 import { type DiagnosisButton, diagnosisView } from './diagnosisView';

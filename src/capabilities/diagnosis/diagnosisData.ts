@@ -1,6 +1,6 @@
-import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import type { Finding } from '../../core/diagnosis/finding';
-import { idOf } from '../../core/diagnosis/knownMember';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import type { Finding } from '#core/diagnosis/finding';
+import { idOf } from '#core/diagnosis/knownMember';
 import { wordsOf } from './causeText';
 import { describeCause } from './describeCause';
 import { decideVerdict } from './diagnosisVerdict';

@@ -1,15 +1,15 @@
 /** Decides the headline of a diagnosis, and whether it ends a script with a failure. */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../core/base/collections';
-import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import { currentRun, type DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
-import { second } from '../../core/diagnosis/evidence';
-import type { Finding, RemarkId, SymptomId } from '../../core/diagnosis/finding';
-import { areHashesCompared } from '../../core/diagnosis/membership';
-import { countObservations } from '../../core/health/histogram';
-import { millisecondsText, numberText } from '../../report/messageText';
-import { goodIfSeen, type Verdict } from '../../report/verdict';
+import { presentItems } from '#core/base/collections';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import { currentRun, type DiagnosedCluster } from '#core/diagnosis/diagnosedCluster';
+import { second } from '#core/diagnosis/evidence';
+import type { Finding, RemarkId, SymptomId } from '#core/diagnosis/finding';
+import { areHashesCompared } from '#core/diagnosis/membership';
+import { countObservations } from '#core/health/histogram';
+import { millisecondsText, numberText } from '#report/messageText';
+import { goodIfSeen, type Verdict } from '#report/verdict';
 import { wordsOf } from './causeText';
 import { describeCause } from './describeCause';
 import { remarkTexts, symptomTexts } from './otherTexts';

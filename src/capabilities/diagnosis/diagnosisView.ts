@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../core/base/collections';
-import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import type { DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
-import type { Evidence } from '../../core/diagnosis/evidence';
-import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
-import { findSlowestRequests } from '../../core/diagnosis/findingDetails';
-import type { MemberRun } from '../../core/diagnosis/memberRun';
-import { buildTable } from '../../report/buildTable';
-import { about, type ButtonAbout, type PlainButton } from '../../report/buttons';
-import { bytesText, millisecondsText, numberText, shortened } from '../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import type { DiagnosedCluster } from '#core/diagnosis/diagnosedCluster';
+import type { Evidence } from '#core/diagnosis/evidence';
+import type { CauseId, Finding, SymptomId } from '#core/diagnosis/finding';
+import { findSlowestRequests } from '#core/diagnosis/findingDetails';
+import type { MemberRun } from '#core/diagnosis/memberRun';
+import { buildTable } from '#report/buildTable';
+import { about, type ButtonAbout, type PlainButton } from '#report/buttons';
+import { bytesText, millisecondsText, numberText, shortened } from '#report/messageText';
 import {
   againAction,
   exportAction,
@@ -17,9 +17,9 @@ import {
   type ReportFinding,
   type ReportSection,
   type ReportView,
-} from '../../report/reportView';
-import type { Level } from '../../report/verdict';
-import { textOfReport } from '../../report/writers/reportText';
+} from '#report/reportView';
+import type { Level } from '#report/verdict';
+import { textOfReport } from '#report/writers/reportText';
 import { type Words, wordsOf } from './causeText';
 import { describeCause } from './describeCause';
 import { decideVerdict, findOnlyStall, hasMemberDown, symptomLevel, worstSymptom } from './diagnosisVerdict';

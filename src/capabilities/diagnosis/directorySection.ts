@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import type { DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
-import { findProofOfRemoval } from '../../core/diagnosis/findingDetails';
+import type { DiagnosedCluster } from '#core/diagnosis/diagnosedCluster';
+import { findProofOfRemoval } from '#core/diagnosis/findingDetails';
 import {
   type DataDirectory,
   type DirectoryProblem,
   findNewestDirectory,
   preventsStart,
-} from '../../core/diagnosis/memberDirectory';
-import { keysText, nameText, numberText, shortened } from '../../report/messageText';
-import type { ReportFinding, ReportSection } from '../../report/reportView';
+} from '#core/diagnosis/memberDirectory';
+import { keysText, nameText, numberText, shortened } from '#report/messageText';
+import type { ReportFinding, ReportSection } from '#report/reportView';
 
 /** Returns the data directories in the diagnostic data, with the names of their members. */
 export function directoriesOf(

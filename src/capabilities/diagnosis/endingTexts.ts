@@ -1,10 +1,10 @@
 /** What can be said about an ending that no rule knows. */
 
 import * as l10n from '@vscode/l10n';
-import type { CodeArea } from '../../core/diagnosis/codeAreas';
-import { currentRun } from '../../core/diagnosis/diagnosedCluster';
-import { findVersion } from '../../core/diagnosis/findingDetails';
-import { shortened } from '../../report/messageText';
+import type { CodeArea } from '#core/diagnosis/codeAreas';
+import { currentRun } from '#core/diagnosis/diagnosedCluster';
+import { findVersion } from '#core/diagnosis/findingDetails';
+import { shortened } from '#report/messageText';
 import { advisoryTexts } from '../health/checks/texts/consistencyTexts';
 import type { CauseText, Words } from './causeText';
 

@@ -1,20 +1,20 @@
 /** Causes outside of the data: settings, the machine, the network and certificates. */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../core/base/collections';
-import { shellWord } from '../../core/base/shellQuoting';
-import { isOnlyVoter } from '../../core/diagnosis/diagnosedCluster';
-import { compareAuthorities, refusedFlagsOf } from '../../core/diagnosis/findingDetails';
-import { inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
-import { flagOf, ownPeerUrl } from '../../core/diagnosis/knownMember';
-import { flagName } from '../../core/diagnosis/settingsFile';
-import { suggestFlag } from '../../core/diagnosis/suggestFlag';
-import { distributionOf } from '../../core/nodes/distributions';
-import { writeCommands } from '../../core/nodes/nodeScript';
-import { setupPlaceholders } from '../../core/nodes/nodeSetup';
-import { stepsOn } from '../../core/nodes/nodeStep';
-import { hostOf } from '../../core/nodes/urlParts';
-import { millisecondsText } from '../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import { shellWord } from '#core/base/shellQuoting';
+import { isOnlyVoter } from '#core/diagnosis/diagnosedCluster';
+import { compareAuthorities, refusedFlagsOf } from '#core/diagnosis/findingDetails';
+import { inferFlag, inferSetup } from '#core/diagnosis/inferSetup';
+import { flagOf, ownPeerUrl } from '#core/diagnosis/knownMember';
+import { flagName } from '#core/diagnosis/settingsFile';
+import { suggestFlag } from '#core/diagnosis/suggestFlag';
+import { distributionOf } from '#core/nodes/distributions';
+import { writeCommands } from '#core/nodes/nodeScript';
+import { setupPlaceholders } from '#core/nodes/nodeSetup';
+import { stepsOn } from '#core/nodes/nodeStep';
+import { hostOf } from '#core/nodes/urlParts';
+import { millisecondsText } from '#report/messageText';
 import type { CauseText, Words } from './causeText';
 import {
   changeFlags,

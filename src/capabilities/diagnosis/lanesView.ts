@@ -1,11 +1,11 @@
 /** The picture of what each member did. */
 import * as l10n from '@vscode/l10n';
-import type { DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
-import { hour } from '../../core/diagnosis/evidence';
-import { findExitLine, findLastSignal, listUnresolvedFaults, type MemberRun } from '../../core/diagnosis/memberRun';
-import { nameText, textLanguage } from '../../report/messageText';
-import type { LaneState, ReportLanes } from '../../report/reportView';
-import { dateTimeText } from '../../report/timeText';
+import type { DiagnosedCluster } from '#core/diagnosis/diagnosedCluster';
+import { hour } from '#core/diagnosis/evidence';
+import { findExitLine, findLastSignal, listUnresolvedFaults, type MemberRun } from '#core/diagnosis/memberRun';
+import { nameText, textLanguage } from '#report/messageText';
+import type { LaneState, ReportLanes } from '#report/reportView';
+import { dateTimeText } from '#report/timeText';
 
 const cellCount = 60;
 const maxSpan = 12 * hour;

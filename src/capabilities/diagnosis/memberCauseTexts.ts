@@ -1,20 +1,20 @@
 /** Causes in the data of a member, and in who the members are. */
 
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../core/base/shellQuoting';
-import { currentRun } from '../../core/diagnosis/diagnosedCluster';
-import { defaultPeerUrl, findVersion } from '../../core/diagnosis/findingDetails';
-import { inferSetup } from '../../core/diagnosis/inferSetup';
-import { idOf, type KnownMember, ownPeerUrl } from '../../core/diagnosis/knownMember';
-import { findExitLine } from '../../core/diagnosis/memberRun';
-import { areOutvoted } from '../../core/diagnosis/membership';
-import { distributionOf } from '../../core/nodes/distributions';
-import { formatInitialCluster } from '../../core/nodes/nodeSetup';
-import { type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
-import { joinExisting, planJoin } from '../../core/nodes/planRejoin';
-import { shortened } from '../../report/messageText';
-import { comment } from '../../report/printSteps';
-import { forceNewClusterAdvice } from '../../report/quorumText';
+import { shellWord } from '#core/base/shellQuoting';
+import { currentRun } from '#core/diagnosis/diagnosedCluster';
+import { defaultPeerUrl, findVersion } from '#core/diagnosis/findingDetails';
+import { inferSetup } from '#core/diagnosis/inferSetup';
+import { idOf, type KnownMember, ownPeerUrl } from '#core/diagnosis/knownMember';
+import { findExitLine } from '#core/diagnosis/memberRun';
+import { areOutvoted } from '#core/diagnosis/membership';
+import { distributionOf } from '#core/nodes/distributions';
+import { formatInitialCluster } from '#core/nodes/nodeSetup';
+import { type NodeStep, stepsOn } from '#core/nodes/nodeStep';
+import { joinExisting, planJoin } from '#core/nodes/planRejoin';
+import { shortened } from '#report/messageText';
+import { comment } from '#report/printSteps';
+import { forceNewClusterAdvice } from '#report/quorumText';
 import type { CauseText, Words } from './causeText';
 import { adviseOnCompetingData, writeComparison } from './competingData';
 import {

@@ -1,19 +1,19 @@
 /** The one thing that a diagnosis without a cause asks for. */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../core/base/collections';
-import { isLoopback } from '../../core/base/localAddresses';
-import { shellWord } from '../../core/base/shellQuoting';
-import type { CodeArea } from '../../core/diagnosis/codeAreas';
-import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import { currentRun, type DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
-import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
-import { inferSetup } from '../../core/diagnosis/inferSetup';
-import { type KnownMember, peerUrlOf } from '../../core/diagnosis/knownMember';
-import { type MemberRun, maxExcerptLines } from '../../core/diagnosis/memberRun';
-import { distributionOf } from '../../core/nodes/distributions';
-import { setupPlaceholders } from '../../core/nodes/nodeSetup';
-import { hostOf } from '../../core/nodes/urlParts';
+import { presentItems } from '#core/base/collections';
+import { isLoopback } from '#core/base/localAddresses';
+import { shellWord } from '#core/base/shellQuoting';
+import type { CodeArea } from '#core/diagnosis/codeAreas';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import { currentRun, type DiagnosedCluster } from '#core/diagnosis/diagnosedCluster';
+import type { CauseId, Finding, SymptomId } from '#core/diagnosis/finding';
+import { inferSetup } from '#core/diagnosis/inferSetup';
+import { type KnownMember, peerUrlOf } from '#core/diagnosis/knownMember';
+import { type MemberRun, maxExcerptLines } from '#core/diagnosis/memberRun';
+import { distributionOf } from '#core/nodes/distributions';
+import { setupPlaceholders } from '#core/nodes/nodeSetup';
+import { hostOf } from '#core/nodes/urlParts';
 import { namesOfMembers, writeClusterCommand } from './remedies';
 
 export interface NextRequest {

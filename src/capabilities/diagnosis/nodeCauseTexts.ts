@@ -1,9 +1,9 @@
 /** Causes in what starts etcd on a node. */
 
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../core/base/shellQuoting';
-import { manifestsFolder } from '../../core/nodes/kubeadmLayout';
-import { stepsOn } from '../../core/nodes/nodeStep';
+import { shellWord } from '#core/base/shellQuoting';
+import { manifestsFolder } from '#core/nodes/kubeadmLayout';
+import { stepsOn } from '#core/nodes/nodeStep';
 import type { CauseText, Words } from './causeText';
 import { programText } from './programTexts';
 import { othersAreNewer, rejoin } from './remedies';

@@ -1,14 +1,14 @@
 /** What the members have answered, and what was found on their nodes. */
 
 import * as l10n from '@vscode/l10n';
-import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import type { KnownMember } from '../../core/diagnosis/knownMember';
-import type { MemberState } from '../../core/health/memberState';
-import { distributions } from '../../core/nodes/distributions';
-import { buildTable } from '../../report/buildTable';
-import { describeMemberState } from '../../report/memberStateText';
-import { bytesText, nameText, numberText } from '../../report/messageText';
-import type { ReportSection } from '../../report/reportView';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import type { KnownMember } from '#core/diagnosis/knownMember';
+import type { MemberState } from '#core/health/memberState';
+import { distributions } from '#core/nodes/distributions';
+import { buildTable } from '#report/buildTable';
+import { describeMemberState } from '#report/memberStateText';
+import { bytesText, nameText, numberText } from '#report/messageText';
+import type { ReportSection } from '#report/reportView';
 
 export function nodeSection({ cluster: { members, main }, states }: Diagnosis): ReportSection | false {
   const isAsked = ({ node, answer, silence, refusal }: KnownMember) => node ?? answer ?? silence ?? refusal;

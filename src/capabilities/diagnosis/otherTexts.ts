@@ -1,14 +1,14 @@
 /** What is wrong without a known cause, what is only worth knowing, and what was not read. */
 
 import * as l10n from '@vscode/l10n';
-import type { UnreadReason } from '../../core/diagnosis/diagnosticFile';
-import { hasYear, minute, second } from '../../core/diagnosis/evidence';
-import type { RemarkId, SymptomId } from '../../core/diagnosis/finding';
-import type { Period } from '../../core/diagnosis/memberRun';
-import { mergedSpans } from '../../core/diagnosis/memberRun';
-import { distributionOf } from '../../core/nodes/distributions';
-import { andMore, durationText, millisecondsText, nameText, shortened, textLanguage } from '../../report/messageText';
-import { dateTimeText } from '../../report/timeText';
+import type { UnreadReason } from '#core/diagnosis/diagnosticFile';
+import { hasYear, minute, second } from '#core/diagnosis/evidence';
+import type { RemarkId, SymptomId } from '#core/diagnosis/finding';
+import type { Period } from '#core/diagnosis/memberRun';
+import { mergedSpans } from '#core/diagnosis/memberRun';
+import { distributionOf } from '#core/nodes/distributions';
+import { andMore, durationText, millisecondsText, nameText, shortened, textLanguage } from '#report/messageText';
+import { dateTimeText } from '#report/timeText';
 import type { Words } from './causeText';
 import { programText } from './programTexts';
 

@@ -1,9 +1,9 @@
 /** What each message of a program around etcd means, and what to do. */
 
 import * as l10n from '@vscode/l10n';
-import type { ProgramMessageId, programMessages } from '../../core/diagnosis/programMessages';
-import { describeLastResort } from '../../report/lastResort';
-import { millisecondsText } from '../../report/messageText';
+import type { ProgramMessageId, programMessages } from '#core/diagnosis/programMessages';
+import { describeLastResort } from '#report/lastResort';
+import { millisecondsText } from '#report/messageText';
 import type { CauseText, Words } from './causeText';
 
 type Explained = {

@@ -1,7 +1,7 @@
 /** Causes in what a client asks of a working etcd. */
 
 import * as l10n from '@vscode/l10n';
-import type { StartRefusal } from '../../core/diagnosis/startRefusals';
+import type { StartRefusal } from '#core/diagnosis/startRefusals';
 import type { CauseText, Words } from './causeText';
 
 export function refusedRequestText({ subject }: Words): CauseText {

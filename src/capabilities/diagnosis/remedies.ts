@@ -2,22 +2,22 @@
 
 import { isIPv4 } from 'node:net';
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../core/base/collections';
-import { findRepeatedLoopback } from '../../core/base/localAddresses';
-import { shellWord } from '../../core/base/shellQuoting';
-import { type DiagnosedCluster, isOnlyVoter } from '../../core/diagnosis/diagnosedCluster';
-import type { Finding } from '../../core/diagnosis/finding';
-import { lossesOfData } from '../../core/diagnosis/finding';
-import { findUnusedDatabases } from '../../core/diagnosis/findingDetails';
-import { inferEndpoint, inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
-import { flagOf, idOf, initialClusterOf, type KnownMember, peerUrlOf } from '../../core/diagnosis/knownMember';
-import { distributionOf, distributions } from '../../core/nodes/distributions';
-import { writeCommands } from '../../core/nodes/nodeScript';
-import { type NodeSetup, setupPlaceholders } from '../../core/nodes/nodeSetup';
-import { type CertificateRole, type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
-import type { Rejoin } from '../../core/nodes/planRejoin';
-import { hostOf, peerPortOf } from '../../core/nodes/urlParts';
-import { firstNames, nameText, shortened } from '../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import { findRepeatedLoopback } from '#core/base/localAddresses';
+import { shellWord } from '#core/base/shellQuoting';
+import { type DiagnosedCluster, isOnlyVoter } from '#core/diagnosis/diagnosedCluster';
+import type { Finding } from '#core/diagnosis/finding';
+import { lossesOfData } from '#core/diagnosis/finding';
+import { findUnusedDatabases } from '#core/diagnosis/findingDetails';
+import { inferEndpoint, inferFlag, inferSetup } from '#core/diagnosis/inferSetup';
+import { flagOf, idOf, initialClusterOf, type KnownMember, peerUrlOf } from '#core/diagnosis/knownMember';
+import { distributionOf, distributions } from '#core/nodes/distributions';
+import { writeCommands } from '#core/nodes/nodeScript';
+import { type NodeSetup, setupPlaceholders } from '#core/nodes/nodeSetup';
+import { type CertificateRole, type NodeStep, stepsOn } from '#core/nodes/nodeStep';
+import type { Rejoin } from '#core/nodes/planRejoin';
+import { hostOf, peerPortOf } from '#core/nodes/urlParts';
+import { firstNames, nameText, shortened } from '#report/messageText';
 import { directoriesOf } from './directorySection';
 
 export interface Remedy {

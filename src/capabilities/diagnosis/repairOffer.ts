@@ -1,19 +1,19 @@
 /** What a diagnosis says about `repair`. It asks the same planner, so it offers that command only where it will act. */
 
 import * as l10n from '@vscode/l10n';
-import { hasCode } from '../../core/base/errors';
-import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import type { CauseId, Finding } from '../../core/diagnosis/finding';
-import { peerUrlOf } from '../../core/diagnosis/knownMember';
-import { readRunTime } from '../../core/nodes/nodeStep';
-import { type EarlierRepair, isRepairUnfinished } from '../../core/repair/earlierRepair';
-import { listMachines } from '../../core/repair/machines';
-import { type Decisions, followAdvice, planCourse, type RepairAction } from '../../core/repair/nextAction';
-import { observeCluster } from '../../core/repair/observeCluster';
-import { isNameOf, isSamePeer, type ObservedCluster } from '../../core/repair/observedCluster';
-import type { RepairRefusal } from '../../core/repair/repairRefusal';
-import { shortened } from '../../report/messageText';
-import { describeNodeStep } from '../../report/nodeStepTexts';
+import { hasCode } from '#core/base/errors';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import type { CauseId, Finding } from '#core/diagnosis/finding';
+import { peerUrlOf } from '#core/diagnosis/knownMember';
+import { readRunTime } from '#core/nodes/nodeStep';
+import { type EarlierRepair, isRepairUnfinished } from '#core/repair/earlierRepair';
+import { listMachines } from '#core/repair/machines';
+import { type Decisions, followAdvice, planCourse, type RepairAction } from '#core/repair/nextAction';
+import { observeCluster } from '#core/repair/observeCluster';
+import { isNameOf, isSamePeer, type ObservedCluster } from '#core/repair/observedCluster';
+import type { RepairRefusal } from '#core/repair/repairRefusal';
+import { shortened } from '#report/messageText';
+import { describeNodeStep } from '#report/nodeStepTexts';
 import { utcTimeText } from '../timeSpanTexts';
 import { describeAction, listNames, type RepairRequest, writeRepairCommand } from './repair/repairCommand';
 

@@ -1,15 +1,15 @@
 /** Says which files and members a diagnosis could not use. */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../core/base/collections';
-import { hasCode } from '../../core/base/errors';
-import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import type { UnreadReason } from '../../core/diagnosis/diagnosticFile';
-import { type Evidence, factIn } from '../../core/diagnosis/evidence';
-import { plainSentence } from '../../report/errors/plainSentence';
-import { andMore, numberText, withoutControls } from '../../report/messageText';
-import type { ReportSection } from '../../report/reportView';
-import { sentencesOf } from '../../report/sentences';
+import { presentItems } from '#core/base/collections';
+import { hasCode } from '#core/base/errors';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import type { UnreadReason } from '#core/diagnosis/diagnosticFile';
+import { type Evidence, factIn } from '#core/diagnosis/evidence';
+import { plainSentence } from '#report/errors/plainSentence';
+import { andMore, numberText, withoutControls } from '#report/messageText';
+import type { ReportSection } from '#report/reportView';
+import { sentencesOf } from '#report/sentences';
 import { unreadText } from './otherTexts';
 
 const maxUnread = 20;

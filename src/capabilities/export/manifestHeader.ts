@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { keyText } from '../../core/keyspace/keyText';
-import { reserveVolumeCommand } from '../../core/kubernetes/kubectlCommands';
-import type { ManifestList, OmissionReason } from '../../core/kubernetes/manifests';
-import { atRevision, firstTexts, nameText, numberText } from '../../report/messageText';
+import { keyText } from '#core/keyspace/keyText';
+import { reserveVolumeCommand } from '#core/kubernetes/kubectlCommands';
+import type { ManifestList, OmissionReason } from '#core/kubernetes/manifests';
+import { atRevision, firstTexts, nameText, numberText } from '#report/messageText';
 
 const maxNamespaces = 20;
 const maxVolumes = 100;

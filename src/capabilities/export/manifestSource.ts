@@ -1,16 +1,16 @@
 /** What to export: the keys of a row in the tree, of a whole namespace, or those that another feature lists. */
-import { emptyBytes } from '../../core/base/bytes';
-import { batchesOf } from '../../core/base/collections';
-import { throwIfAborted } from '../../core/base/errors';
-import { yieldIfDue } from '../../core/base/eventLoop';
-import type { KeyValue } from '../../core/base/keyValue';
-import { type KeyspaceReader, readerAtRevision } from '../../core/keyspace/keyspaceReader';
-import { currentRevision, type PastKey, readPastKeys } from '../../core/keyspace/readKey';
-import { walkValues } from '../../core/keyspace/walkValues';
-import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { ManifestList } from '../../core/kubernetes/manifests';
-import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
-import { keysPerTransaction } from '../../core/writes/changePlan';
+import { emptyBytes } from '#core/base/bytes';
+import { batchesOf } from '#core/base/collections';
+import { throwIfAborted } from '#core/base/errors';
+import { yieldIfDue } from '#core/base/eventLoop';
+import type { KeyValue } from '#core/base/keyValue';
+import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
+import { currentRevision, type PastKey, readPastKeys } from '#core/keyspace/readKey';
+import { walkValues } from '#core/keyspace/walkValues';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { ManifestList } from '#core/kubernetes/manifests';
+import { isInNamespace, namespaceOfKey } from '#core/kubernetes/registryObjects';
+import { keysPerTransaction } from '#core/writes/changePlan';
 import type { RunContext } from '../capability';
 import { readShownContent } from '../keyContent';
 

@@ -1,8 +1,8 @@
 /** Adds the users of an audit log to writes, for histories, blame and deletions. */
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../../core/base/collections';
-import { type FoundUser, findUser, idOfEntry, idsOfKey, type SoughtWrite } from '../../core/kubernetes/auditLog';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { groupBy } from '#core/base/collections';
+import { type FoundUser, findUser, idOfEntry, idsOfKey, type SoughtWrite } from '#core/kubernetes/auditLog';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { RunContext } from '../capability';
 
 export type AuditContext = Pick<RunContext, 'auditLog' | 'signal' | 'completeness'>;

@@ -3,10 +3,10 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { equalBytes } from '../../core/base/bytes';
-import { throwIfAborted } from '../../core/base/errors';
-import type { KeyValue } from '../../core/base/keyValue';
-import { nameText } from '../../report/messageText';
+import { equalBytes } from '#core/base/bytes';
+import { throwIfAborted } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import { nameText } from '#report/messageText';
 import { areSameClusters } from '../sameCluster';
 import type { Source } from '../source';
 

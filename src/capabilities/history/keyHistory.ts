@@ -1,6 +1,6 @@
-import type { CallOptions } from '../../core/base/keyValue';
-import { type KeyHistory, liveHistory } from '../../core/keyspace/liveHistory';
-import { readKeyAtRevision } from '../../core/keyspace/readKey';
+import type { CallOptions } from '#core/base/keyValue';
+import { type KeyHistory, liveHistory } from '#core/keyspace/liveHistory';
+import { readKeyAtRevision } from '#core/keyspace/readKey';
 import type { Source } from '../source';
 import { joinFiles, type UnusedFiles } from './joinFiles';
 import type { SourcedRevision } from './revisionRow';

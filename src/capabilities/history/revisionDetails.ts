@@ -1,11 +1,11 @@
-import { throwIfAborted } from '../../core/base/errors';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { readKeyAtRevision } from '../../core/keyspace/readKey';
-import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { describeChange, describeDecryptedChange } from '../../core/kubernetes/describeChange';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { writeOrigin } from '../../core/kubernetes/writeOrigin';
-import type { ConnectionKey } from '../../report/connectionConfiguration';
+import { throwIfAborted } from '#core/base/errors';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { readKeyAtRevision } from '#core/keyspace/readKey';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { describeChange, describeDecryptedChange } from '#core/kubernetes/describeChange';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { writeOrigin } from '#core/kubernetes/writeOrigin';
+import type { ConnectionKey } from '#report/connectionConfiguration';
 import type { AtRestValues } from '../encryption/shared/atRestValues';
 import { followsGap, type RevisionDetails, type RevisionRow, type SourcedRevision } from './revisionRow';
 

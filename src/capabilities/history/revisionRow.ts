@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { formatLeaseId } from '../../core/base/keyValue';
-import type { KeyRevision } from '../../core/keyspace/liveHistory';
-import type { TimeSpan } from '../../core/keyspace/revisionClock';
-import type { FoundUser } from '../../core/kubernetes/auditLog';
-import type { ValueChange } from '../../core/kubernetes/describeChange';
-import type { FieldChange } from '../../core/kubernetes/fieldChange';
-import { isCompanion } from '../../core/kubernetes/fieldChanges';
-import type { WriteOrigin } from '../../core/kubernetes/writeOrigin';
-import { changeWords, withoutCompanions } from '../../report/changeWords';
-import type { ConnectionKey } from '../../report/connectionConfiguration';
+import { formatLeaseId } from '#core/base/keyValue';
+import type { KeyRevision } from '#core/keyspace/liveHistory';
+import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { FoundUser } from '#core/kubernetes/auditLog';
+import type { ValueChange } from '#core/kubernetes/describeChange';
+import type { FieldChange } from '#core/kubernetes/fieldChange';
+import { isCompanion } from '#core/kubernetes/fieldChanges';
+import type { WriteOrigin } from '#core/kubernetes/writeOrigin';
+import { changeWords, withoutCompanions } from '#report/changeWords';
+import type { ConnectionKey } from '#report/connectionConfiguration';
 
 /** What the value of a revision shows about its write. */
 export interface RevisionDetails {

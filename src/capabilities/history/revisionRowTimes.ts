@@ -1,8 +1,8 @@
-import { throwIfAborted } from '../../core/base/errors';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import type { TimeSpan } from '../../core/keyspace/revisionClock';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { maxCreationDelay } from '../../core/kubernetes/writeOrigin';
+import { throwIfAborted } from '#core/base/errors';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { maxCreationDelay } from '#core/kubernetes/writeOrigin';
 import { timeOfRevision } from '../revisionTimes';
 import { type AuditContext, usersOf } from './auditUsers';
 import { changedFields, followsGap, isStatusRow, type RevisionRow, recordedTime } from './revisionRow';

@@ -1,7 +1,7 @@
 /** What a tab offers for one write, the same in the history of a key and in that of a cluster. */
 import * as l10n from '@vscode/l10n';
-import { about, type ButtonAbout } from '../../report/buttons';
-import type { ReportAction } from '../../report/reportView';
+import { about, type ButtonAbout } from '#report/buttons';
+import type { ReportAction } from '#report/reportView';
 
 export type WriteButton<Write> = ButtonAbout<'compareWrite' | 'browseWrite' | 'restorePrevious', Write>;
 

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../core/base/errors';
-import type { ShapeType } from '../../core/base/shape';
-import { readKey } from '../../core/keyspace/readKey';
-import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
+import { EtcdscopeError } from '#core/base/errors';
+import type { ShapeType } from '#core/base/shape';
+import { readKey } from '#core/keyspace/readKey';
+import { keyFromInput, prefixFromInput, quoted } from '#report/keyInput';
 import { type Capability, field, inputOf } from '../capability';
 import { type ClusterChange, changeReport, noChange } from '../clusterChange';
 import { namespaceFields, objectField } from '../nameFields';

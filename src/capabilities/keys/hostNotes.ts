@@ -1,18 +1,18 @@
 import * as l10n from '@vscode/l10n';
-import { textFromBytes } from '../../core/base/bytes';
-import { presentItems } from '../../core/base/collections';
-import { yieldIfDue } from '../../core/base/eventLoop';
-import { hostNamesIn } from '../../core/keyspace/hostNames';
-import { credentialsIn } from '../../core/kubernetes/credentials';
-import type { MessageType, MessageTypeOf } from '../../core/kubernetes/messageType';
-import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
-import { isSecretByName } from '../../core/kubernetes/secretObjects';
-import { namesSecret } from '../../core/kubernetes/shownValue';
-import { textOfMessageInThread } from '../../core/kubernetes/textThread';
-import { decodeContent, isTooLargeToUnpack } from '../../core/kubernetes/unpackValue';
-import type { PlannedChange } from '../../core/writes/changePlan';
-import { namesOf } from '../../report/keyInput';
-import { firstNames, shortened } from '../../report/messageText';
+import { textFromBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { yieldIfDue } from '#core/base/eventLoop';
+import { hostNamesIn } from '#core/keyspace/hostNames';
+import { credentialsIn } from '#core/kubernetes/credentials';
+import type { MessageType, MessageTypeOf } from '#core/kubernetes/messageType';
+import { type EtcdPrefixes, registryOfKey } from '#core/kubernetes/registryPath';
+import { isSecretByName } from '#core/kubernetes/secretObjects';
+import { namesSecret } from '#core/kubernetes/shownValue';
+import { textOfMessageInThread } from '#core/kubernetes/textThread';
+import { decodeContent, isTooLargeToUnpack } from '#core/kubernetes/unpackValue';
+import type { PlannedChange } from '#core/writes/changePlan';
+import { namesOf } from '#report/keyInput';
+import { firstNames, shortened } from '#report/messageText';
 
 /** The maximum number of changes whose values are read. */
 const maxRead = 5000;

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { EtcdReader } from '../../core/etcd/etcdReader';
-import { countKeys } from '../../core/keyspace/countKeys';
-import { type InterruptedChange, writtenKeys } from '../../core/writes/changeJournal';
-import { keysText, numberText } from '../../report/messageText';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { countKeys } from '#core/keyspace/countKeys';
+import { type InterruptedChange, writtenKeys } from '#core/writes/changeJournal';
+import { keysText, numberText } from '#report/messageText';
 
 /** Returns how far a change came; undefined if it was complete. */
 export async function interruptedProgress(store: EtcdReader, change: InterruptedChange): Promise<string | undefined> {

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { hexFromBytes } from '../../core/base/bytes';
-import { formatLeaseId } from '../../core/base/keyValue';
-import type { ShapeType } from '../../core/base/shape';
-import type { Lease } from '../../core/etcd/leases';
-import { buildTable } from '../../report/buildTable';
-import { namesOf } from '../../report/keyInput';
-import { durationText, keysText, numberText } from '../../report/messageText';
+import { hexFromBytes } from '#core/base/bytes';
+import { formatLeaseId } from '#core/base/keyValue';
+import type { ShapeType } from '#core/base/shape';
+import type { Lease } from '#core/etcd/leases';
+import { buildTable } from '#report/buildTable';
+import { namesOf } from '#report/keyInput';
+import { durationText, keysText, numberText } from '#report/messageText';
 import { argument, type Capability, field, inputOf, jsonFormat, required } from '../capability';
 import { type ClusterChange, changeReport, noChange, questionOf } from '../clusterChange';
 import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../listed';

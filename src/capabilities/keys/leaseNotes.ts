@@ -1,8 +1,8 @@
 /** What a plan changes about when keys expire. etcd deletes a key together with its lease. */
 import * as l10n from '@vscode/l10n';
-import type { EtcdReader } from '../../core/etcd/etcdReader';
-import type { PlannedChange } from '../../core/writes/changePlan';
-import { durationText, keysText } from '../../report/messageText';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { PlannedChange } from '#core/writes/changePlan';
+import { durationText, keysText } from '#report/messageText';
 
 /** The maximum number of leases to read for a preview. */
 const maxLeases = 1000;

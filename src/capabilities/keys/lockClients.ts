@@ -3,17 +3,17 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { equalBytes, textFromBytes } from '../../core/base/bytes';
-import { Limiter } from '../../core/base/concurrency';
-import { throwUnless } from '../../core/base/errors';
-import { type CallOptions, formatLeaseId, type KeyValue } from '../../core/base/keyValue';
-import type { EtcdReader } from '../../core/etcd/etcdReader';
-import type { Lease } from '../../core/etcd/leases';
-import { keyText } from '../../core/keyspace/keyText';
-import { findLocks, isElection, type Lock } from '../../core/keyspace/locks';
-import { isSecretByName } from '../../core/kubernetes/secretObjects';
-import { holdsCredential, namesSecret } from '../../core/kubernetes/shownValue';
-import { numberText, shortened } from '../../report/messageText';
+import { equalBytes, textFromBytes } from '#core/base/bytes';
+import { Limiter } from '#core/base/concurrency';
+import { throwUnless } from '#core/base/errors';
+import { type CallOptions, formatLeaseId, type KeyValue } from '#core/base/keyValue';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { Lease } from '#core/etcd/leases';
+import { keyText } from '#core/keyspace/keyText';
+import { findLocks, isElection, type Lock } from '#core/keyspace/locks';
+import { isSecretByName } from '#core/kubernetes/secretObjects';
+import { holdsCredential, namesSecret } from '#core/kubernetes/shownValue';
+import { numberText, shortened } from '#report/messageText';
 import type { Source } from '../source';
 
 export interface LockClient {

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { keyText } from '../../core/keyspace/keyText';
-import { quoted } from '../../report/keyInput';
+import { keyText } from '#core/keyspace/keyText';
+import { quoted } from '#report/keyInput';
 import { type ClusterChange, questionOf } from '../clusterChange';
 import type { ClusterSource } from '../source';
 import { clientText, type HeldLock, type LockClient } from './lockClients';

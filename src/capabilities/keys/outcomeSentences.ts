@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { AppliedChange } from '../../core/writes/applyChanges';
-import { quoted } from '../../report/keyInput';
-import { keysText } from '../../report/messageText';
+import type { AppliedChange } from '#core/writes/applyChanges';
+import { quoted } from '#report/keyInput';
+import { keysText } from '#report/messageText';
 
 type Outcome = AppliedChange['outcome'];
 

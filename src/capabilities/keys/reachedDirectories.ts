@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, concatBytes, equalBytes } from '../../core/base/bytes';
-import { presentItems, sumOf } from '../../core/base/collections';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { listLevel } from '../../core/keyspace/listLevel';
-import { quoted } from '../../report/keyInput';
-import { keysText } from '../../report/messageText';
+import { bytesFromText, concatBytes, equalBytes } from '#core/base/bytes';
+import { presentItems, sumOf } from '#core/base/collections';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { listLevel } from '#core/keyspace/listLevel';
+import { quoted } from '#report/keyInput';
+import { keysText } from '#report/messageText';
 
 const maxNamed = 10;
 

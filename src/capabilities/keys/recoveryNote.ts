@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { yieldIfDue } from '../../core/base/eventLoop';
-import type { KeyValue } from '../../core/base/keyValue';
-import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../core/kubernetes/registryPath';
-import type { AppliedChange } from '../../core/writes/applyChanges';
-import { firstNames, nameText } from '../../report/messageText';
+import { yieldIfDue } from '#core/base/eventLoop';
+import type { KeyValue } from '#core/base/keyValue';
+import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '#core/kubernetes/registryPath';
+import type { AppliedChange } from '#core/writes/applyChanges';
+import { firstNames, nameText } from '#report/messageText';
 import { detailsOfValue } from './shared/objectDetails';
 
 /** Maximum number of resources that the note names. */

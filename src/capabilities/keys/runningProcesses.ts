@@ -1,9 +1,9 @@
 /** What a change does to keys that belong to running processes: locks, elections, and other keys with a lease. */
 import * as l10n from '@vscode/l10n';
-import type { KeyValue } from '../../core/base/keyValue';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { locksHeldBy } from '../../core/keyspace/locks';
-import { namesOf } from '../../report/keyInput';
+import type { KeyValue } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { locksHeldBy } from '#core/keyspace/locks';
+import { namesOf } from '#report/keyInput';
 import { field } from '../capability';
 import type { ChangeOutcome, ChangeOverride } from '../clusterChange';
 import { optionName } from '../commandText';

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { KeyValue } from '../../core/base/keyValue';
-import { readKey } from '../../core/keyspace/readKey';
-import { isStatusUpdate, writeIgnoringStatus } from '../../core/writes/concurrentChanges';
-import { withIdentities } from '../../core/writes/objectIdentities';
-import { expectedState } from '../../core/writes/writeAttempts';
-import { quoted } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import type { KeyValue } from '#core/base/keyValue';
+import { readKey } from '#core/keyspace/readKey';
+import { isStatusUpdate, writeIgnoringStatus } from '#core/writes/concurrentChanges';
+import { withIdentities } from '#core/writes/objectIdentities';
+import { expectedState } from '#core/writes/writeAttempts';
+import { quoted } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import type { ChangeQuestion, ClusterChange } from '../clusterChange';
 import { questionOf } from '../clusterChange';
 import type { WriteReview } from '../values/shared/reviewWrite';

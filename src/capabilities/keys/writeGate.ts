@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../core/base/errors';
-import type { CallOptions } from '../../core/base/keyValue';
-import { keyText } from '../../core/keyspace/keyText';
+import { EtcdscopeError } from '#core/base/errors';
+import type { CallOptions } from '#core/base/keyValue';
+import { keyText } from '#core/keyspace/keyText';
 import { field } from '../capability';
 import { type ChangeOutcome, type ClusterChange, refusedChange } from '../clusterChange';
 import { optionName } from '../commandText';

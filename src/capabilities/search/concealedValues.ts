@@ -1,9 +1,9 @@
 /** The values that the search of an agent reads, and the keys in which it cannot see everything. */
 
-import type { KeyValue, RangeResult } from '../../core/base/keyValue';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { isEncryptedAtRest } from '../../core/kubernetes/atRestLabel';
-import { isCompressedObject } from '../../core/kubernetes/compressedStorage';
+import type { KeyValue, RangeResult } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { isCompressedObject } from '#core/kubernetes/compressedStorage';
 import type { RunContext } from '../capability';
 import type { Concealer } from '../concealer';
 import { readPlaintext } from '../keyContent';

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { prefixRange } from '../../core/base/keyRange';
-import type { CallOptions } from '../../core/base/keyValue';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import type { AppliedChange } from '../../core/writes/applyChanges';
-import { runWithJournal } from '../../core/writes/changeJournal';
-import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '../../core/writes/rewriteValues';
-import { keysText, numberText } from '../../report/messageText';
+import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { AppliedChange } from '#core/writes/applyChanges';
+import { runWithJournal } from '#core/writes/changeJournal';
+import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '#core/writes/rewriteValues';
+import { keysText, numberText } from '#report/messageText';
 import type { ApplyContext } from '../clusterChange';
 import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '../clusterChange';
 import { groupSentences, type OutcomeGroup } from '../keys/outcomeSentences';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { ValuesProgress } from '../../core/inspection/searchValues';
-import { compressedObjectsText } from '../../report/compressedTexts';
-import { quoted } from '../../report/keyInput';
-import { keysText, numberText } from '../../report/messageText';
+import type { ValuesProgress } from '#core/inspection/searchValues';
+import { compressedObjectsText } from '#report/compressedTexts';
+import { quoted } from '#report/keyInput';
+import { keysText, numberText } from '#report/messageText';
 
 /** The numbers of values that a search has omitted, by the reason, with the first of their keys. */
 export type Unsearched = Pick<

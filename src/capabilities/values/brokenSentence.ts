@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ErrorFacts } from '../../core/base/errors';
+import type { ErrorFacts } from '#core/base/errors';
 
 const names: Readonly<Record<string, string>> = { yaml: 'YAML', toml: 'TOML', xml: 'XML' };
 

@@ -1,16 +1,16 @@
 /** Reads the other objects of a cluster that the editor needs for validation and completion. */
 import { LRUCache } from 'lru-cache';
-import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes';
-import { getOrCreate } from '../../core/base/collections';
-import { throwIfUnexpected } from '../../core/base/errors';
-import { prefixRange } from '../../core/base/keyRange';
-import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { readKey } from '../../core/keyspace/readKey';
-import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { isJsonObject, type JsonObject, objectsAt, textAt } from '../../core/kubernetes/json';
-import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
-import type { ConnectionKey } from '../../report/connectionConfiguration';
+import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
+import { getOrCreate } from '#core/base/collections';
+import { throwIfUnexpected } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import { delimitersFrom, parentOf } from '#core/keyspace/delimiters';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { readKey } from '#core/keyspace/readKey';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isJsonObject, type JsonObject, objectsAt, textAt } from '#core/kubernetes/json';
+import { describeRegistryKey, registryOfKey } from '#core/kubernetes/registryPath';
+import type { ConnectionKey } from '#report/connectionConfiguration';
 import type { AtRestValues } from '../encryption/shared/atRestValues';
 
 export interface ObjectSource {

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { EditProblem, ExpectedType } from '../../core/kubernetes/editError';
-import { shortened } from '../../report/messageText';
+import type { EditProblem, ExpectedType } from '#core/kubernetes/editError';
+import { shortened } from '#report/messageText';
 
 /** Returns a sentence that explains why a text cannot be stored, shown at the position of the problem. */
 export function editProblemSentence(problem: EditProblem): string {

@@ -1,4 +1,4 @@
-import { throwUnless } from '../../core/base/errors';
+import { throwUnless } from '#core/base/errors';
 
 export interface Hazard {
   readonly code:

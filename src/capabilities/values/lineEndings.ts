@@ -1,4 +1,4 @@
-import { lineEndAt } from '../../core/base/textLines';
+import { lineEndAt } from '#core/base/textLines';
 
 /**
  * Gives an edited text the line endings of the stored one. An editor uses a single kind of line ending for all lines,

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { equalBytes } from '../../core/base/bytes';
-import { findLeftovers, type LeftoverOptions } from '../../core/inspection/findLeftovers';
-import type { Leftover, LeftoverReport } from '../../core/inspection/leftoverReport';
-import { readPages } from '../../core/writes/keyPages';
-import { counted } from '../../report/foundObjects';
+import { equalBytes } from '#core/base/bytes';
+import { findLeftovers, type LeftoverOptions } from '#core/inspection/findLeftovers';
+import type { Leftover, LeftoverReport } from '#core/inspection/leftoverReport';
+import { readPages } from '#core/writes/keyPages';
+import { counted } from '#report/foundObjects';
 import type { AtRest } from '../encryption/shared/atRestValues';
 import type { Source } from '../source';
 import { isDecryptionFailure } from './encryptionHazards';

@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { getOrCreate } from '../../core/base/collections';
-import { prefixRange } from '../../core/base/keyRange';
-import type { CallOptions } from '../../core/base/keyValue';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { keyText } from '../../core/keyspace/keyText';
-import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { isUsualStorageVersion } from '../../core/kubernetes/storageVersions';
-import { namesOf } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import { getOrCreate } from '#core/base/collections';
+import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isUsualStorageVersion } from '#core/kubernetes/storageVersions';
+import { namesOf } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import { findResourceDirectory } from '../encryption/shared/encryptionInUse';
 import { type Hazard, unlessDenied } from './hazard';
 

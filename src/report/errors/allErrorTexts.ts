@@ -1,4 +1,4 @@
-import type { ErrorCode } from '../../core/base/errors';
+import type { ErrorCode } from '#core/base/errors';
 import { encryptionTexts } from './texts/encryptionTexts';
 import type { ErrorText } from './texts/errorText';
 import { inputTexts } from './texts/inputTexts';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { type ErrorCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
+import { type ErrorCode, isEtcdscopeError, isOutage } from '#core/base/errors';
 import { sshHosts } from '../connectionConfiguration';
 import { frontEnd } from '../frontEnd';
 import { errorTexts } from './allErrorTexts';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { equalBytes } from '../../core/base/bytes';
-import type { ErrorFactName, ErrorFacts, EtcdscopeError } from '../../core/base/errors';
-import { nextKey, prefixEnd } from '../../core/base/keyRange';
-import { keyText } from '../../core/keyspace/keyText';
-import type { Span } from '../../core/keyspace/spans';
+import { equalBytes } from '#core/base/bytes';
+import type { ErrorFactName, ErrorFacts, EtcdscopeError } from '#core/base/errors';
+import { nextKey, prefixEnd } from '#core/base/keyRange';
+import { keyText } from '#core/keyspace/keyText';
+import type { Span } from '#core/keyspace/spans';
 import { placeOf } from '../connectionConfiguration';
 import { firstNames, shortened, textLanguage } from '../messageText';
 import { hasRoute, type KnownConnection, type KnownConnections } from './knownConnections';

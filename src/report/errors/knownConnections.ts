@@ -1,7 +1,7 @@
-import type { EtcdscopeError } from '../../core/base/errors';
-import { listRoutes } from '../../core/base/routeName';
-import type { ReadableKeyspace, WritableKeys } from '../../core/keyspace/readableKeyspace';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import type { EtcdscopeError } from '#core/base/errors';
+import { listRoutes } from '#core/base/routeName';
+import type { ReadableKeyspace, WritableKeys } from '#core/keyspace/readableKeyspace';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { type ConnectionConfiguration, sshHosts } from '../connectionConfiguration';
 
 /** What the sentence about an error can say of its connection. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { describeError, type EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import { shellWord } from '../../core/base/shellQuoting';
+import { describeError, type EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
+import { shellWord } from '#core/base/shellQuoting';
 import { shortened, withSuggestion } from '../messageText';
 import { errorSentence } from './errorSentences';
 import type { KnownConnections } from './knownConnections';

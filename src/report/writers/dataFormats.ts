@@ -1,5 +1,5 @@
-import { isRecord } from '../../core/base/collections';
-import { keyText } from '../../core/keyspace/keyText';
+import { isRecord } from '#core/base/collections';
+import { keyText } from '#core/keyspace/keyText';
 
 /** Bytes. A key can have more than a megabyte, and a file that lists thousands of them would not fit into a string. */
 const maxKeyLength = 16 * 1024;

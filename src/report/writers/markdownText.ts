@@ -4,7 +4,7 @@
  * (backslash escapes, code spans, fenced code), GitHub Flavored Markdown (tables, and bare addresses that become
  * links).
  */
-import { visibleText } from '../../core/base/visibleText';
+import { visibleText } from '#core/base/visibleText';
 import { shortened } from '../messageText';
 
 /**

@@ -1,5 +1,5 @@
-import { presentItems } from '../../core/base/collections';
-import { visibleText } from '../../core/base/visibleText';
+import { presentItems } from '#core/base/collections';
+import { visibleText } from '#core/base/visibleText';
 import type { Button } from '../buttons';
 import { escapedHtml } from '../messageText';
 import type { AnyReport, Prose, ReportFinding, ReportSection, ReportTable } from '../reportView';

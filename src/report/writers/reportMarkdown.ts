@@ -1,4 +1,4 @@
-import { presentItems } from '../../core/base/collections';
+import { presentItems } from '#core/base/collections';
 import { buildTable } from '../buildTable';
 import type { Button } from '../buttons';
 import { textLanguage } from '../messageText';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../core/base/collections';
+import { presentItems } from '#core/base/collections';
 import type { Button } from '../buttons';
 import { firstNames } from '../messageText';
 import {

@@ -1,7 +1,7 @@
 /**
  * Measures and pads text by the columns that it takes in a terminal, where Chinese and Japanese characters take two.
  */
-import { sumOf } from '../../core/base/collections';
+import { sumOf } from '#core/base/collections';
 
 /** Text in which each character takes one column: ASCII, and the symbols of our reports. */
 const narrowText = /^[ -~·×…→✓✕•▲○]*$/;

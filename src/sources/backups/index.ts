@@ -1,17 +1,12 @@
 /** Backups wherever they are kept. Loaded on first use. */
 
-import type {
-  BackupAccess,
-  BackupStorage,
-  Examination,
-  Expectations,
-} from '../../capabilities/backups/check/backupAccess';
-import { examineBackup } from '../../capabilities/backups/check/examineBackup';
-import { judgeFailure } from '../../capabilities/backups/check/judgeFailure';
-import { readOwnPki } from '../../capabilities/backups/check/savedPki';
-import { snapshotSource } from '../../capabilities/source';
-import { stdinPath } from '../../core/base/remotePath';
-import { readFormat } from '../../core/snapshot/unpacking';
+import type { BackupAccess, BackupStorage, Examination, Expectations } from '#capabilities/backups/check/backupAccess';
+import { examineBackup } from '#capabilities/backups/check/examineBackup';
+import { judgeFailure } from '#capabilities/backups/check/judgeFailure';
+import { readOwnPki } from '#capabilities/backups/check/savedPki';
+import { snapshotSource } from '#capabilities/source';
+import { stdinPath } from '#core/base/remotePath';
+import { readFormat } from '#core/snapshot/unpacking';
 import { closeFile, openSnapshotFile, withPath } from '../files/openFile';
 import { temporaryParent } from '../files/temporaryFolder';
 import type { ProgramTools } from '../tunnels/tunnelPrograms';

@@ -4,22 +4,16 @@ import { opendir, stat, utimes } from 'node:fs/promises';
 import { basename, dirname, join, posix, relative, sep } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import type { BackupStorage } from '../../capabilities/backups/check/backupAccess';
-import { emptyBytes } from '../../core/base/bytes';
-import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../core/base/errors';
-import {
-  createPrivateFile,
-  fullPath,
-  openRegularFile,
-  readRegularFile,
-  statRegularFile,
-} from '../../core/base/regularFile';
-import { parseRemotePath, type RemotePath, stdinPath } from '../../core/base/remotePath';
-import { singleQuoted } from '../../core/base/shellQuoting';
-import { chooseParts, listParts, parseBackupPart } from '../../core/snapshot/backupParts';
-import { headBytes, isListedIncrement, type StoredFile } from '../../core/snapshot/backupRows';
-import { ByteStream } from '../../core/snapshot/byteStream';
-import { limitUnpackedSize, requireSpace, unpackError } from '../../core/snapshot/unpacking';
+import type { BackupStorage } from '#capabilities/backups/check/backupAccess';
+import { emptyBytes } from '#core/base/bytes';
+import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '#core/base/errors';
+import { createPrivateFile, fullPath, openRegularFile, readRegularFile, statRegularFile } from '#core/base/regularFile';
+import { parseRemotePath, type RemotePath, stdinPath } from '#core/base/remotePath';
+import { singleQuoted } from '#core/base/shellQuoting';
+import { chooseParts, listParts, parseBackupPart } from '#core/snapshot/backupParts';
+import { headBytes, isListedIncrement, type StoredFile } from '#core/snapshot/backupRows';
+import { ByteStream } from '#core/snapshot/byteStream';
+import { limitUnpackedSize, requireSpace, unpackError } from '#core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 import { mayExist } from '../nodes/probeScript';
 import { openRootShell } from '../tunnels/rootShell';

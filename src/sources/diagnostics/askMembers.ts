@@ -1,17 +1,17 @@
 /** Asks members for their status. Certificates and keys stay in memory. */
 
-import { getOrCreate } from '../../core/base/collections';
-import { isEtcdscopeError } from '../../core/base/errors';
-import { fullPath } from '../../core/base/regularFile';
-import type { DiagnosticFile } from '../../core/diagnosis/diagnosticFile';
-import { parseInitialCluster } from '../../core/diagnosis/knownMember';
-import { type LiveAnswer, readLiveAnswer } from '../../core/diagnosis/liveAnswer';
-import { advertisedAddress } from '../../core/etcd/advertisedAddress';
-import { parseEndpoints } from '../../core/etcd/endpoint';
-import type { TlsOptions } from '../../core/etcd/tlsOptions';
-import { distributions } from '../../core/nodes/distributions';
-import { localClient, type NodeProfile } from '../../core/nodes/nodeProfile';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { getOrCreate } from '#core/base/collections';
+import { isEtcdscopeError } from '#core/base/errors';
+import { fullPath } from '#core/base/regularFile';
+import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
+import { parseInitialCluster } from '#core/diagnosis/knownMember';
+import { type LiveAnswer, readLiveAnswer } from '#core/diagnosis/liveAnswer';
+import { advertisedAddress } from '#core/etcd/advertisedAddress';
+import { parseEndpoints } from '#core/etcd/endpoint';
+import type { TlsOptions } from '#core/etcd/tlsOptions';
+import { distributions } from '#core/nodes/distributions';
+import { localClient, type NodeProfile } from '#core/nodes/nodeProfile';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { ProbeOptions } from '../nodes/runProbe';
 import { readPemFile } from '../readPemFile';
 import { readOnHost } from '../tunnels/nodeFinder';
@@ -129,7 +129,7 @@ async function inquire(
   { closers, answering }: Session,
   { programs, signal, login: { username, password = '' } = {} }: AskOptions,
 ): Promise<InquiryFile> {
-  const { openEtcd } = await import('../../core/etcd/openEtcd');
+  const { openEtcd } = await import('#core/etcd/openEtcd');
   const transport = tunnelsOf({ endpoints: [], ssh: host }, programs);
   const distribution = profile?.distribution && distributions[profile.distribution];
   if (transport) {

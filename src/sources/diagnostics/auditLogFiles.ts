@@ -1,4 +1,4 @@
-import { AuditLog } from '../../core/kubernetes/auditLog';
+import { AuditLog } from '#core/kubernetes/auditLog';
 import { pathDiagnostics } from './localDiagnostics';
 
 /**

@@ -2,12 +2,12 @@
  * Compares the data of members that were asked through separate connections, in the same way as a health check does.
  */
 
-import { chooseMainAnswer, type LiveAnswer } from '../../core/diagnosis/liveAnswer';
-import { isSplitOff } from '../../core/diagnosis/membership';
-import type { EtcdReader } from '../../core/etcd/etcdReader';
-import { Deadline } from '../../core/health/deadline';
-import { type ComparisonOptions, findRevisionGap, hashMembers } from '../../core/health/hashMembers';
-import { settleAsFact } from '../../core/health/healthFacts';
+import { chooseMainAnswer, type LiveAnswer } from '#core/diagnosis/liveAnswer';
+import { isSplitOff } from '#core/diagnosis/membership';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { Deadline } from '#core/health/deadline';
+import { type ComparisonOptions, findRevisionGap, hashMembers } from '#core/health/hashMembers';
+import { settleAsFact } from '#core/health/healthFacts';
 
 export interface AnsweringMember {
   /** Has one endpoint. */

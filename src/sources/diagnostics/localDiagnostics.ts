@@ -6,14 +6,14 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { pipeline as pipeTo } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import { drain } from '../../core/base/collections';
-import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
-import { createPrivateFile, fullPath, openRegularFile } from '../../core/base/regularFile';
-import { findUtf16, streamAsUtf8 } from '../../core/base/textFile';
-import type { DiagnosticFile } from '../../core/diagnosis/diagnosticFile';
-import { archiveEntries } from '../../core/snapshot/archiveEntries';
-import { formatOf, peekStreamStart } from '../../core/snapshot/fileFormat';
-import { limitUnpackedSize, readFormat, requireSpace, unpackError } from '../../core/snapshot/unpacking';
+import { drain } from '#core/base/collections';
+import { EtcdscopeError, hasCode, throwIfAborted } from '#core/base/errors';
+import { createPrivateFile, fullPath, openRegularFile } from '#core/base/regularFile';
+import { findUtf16, streamAsUtf8 } from '#core/base/textFile';
+import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
+import { archiveEntries } from '#core/snapshot/archiveEntries';
+import { formatOf, peekStreamStart } from '#core/snapshot/fileFormat';
+import { limitUnpackedSize, readFormat, requireSpace, unpackError } from '#core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 
 export interface LocalOptions {

@@ -1,7 +1,7 @@
 /** What the probe of a node gives to a diagnosis. */
 
-import { EtcdscopeError } from '../../core/base/errors';
-import { hasMember } from '../../core/nodes/nodeProfile';
+import { EtcdscopeError } from '#core/base/errors';
+import { hasMember } from '#core/nodes/nodeProfile';
 import { readProfile } from '../nodes/readProfile';
 import { type ProbeOptions, type ProbeOutput, runProbe } from '../nodes/runProbe';
 import { sshSilence } from '../tunnels/ssh';

@@ -1,9 +1,9 @@
 /** Fetches the logs of Pods, and what ports say without credentials. */
 
-import { throwUnless } from '../../core/base/errors';
-import type { DiagnosticFile } from '../../core/diagnosis/diagnosticFile';
-import { probePort } from '../../core/diagnosis/probePort';
-import { settleAsFact } from '../../core/health/healthFacts';
+import { throwUnless } from '#core/base/errors';
+import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
+import { probePort } from '#core/diagnosis/probePort';
+import { settleAsFact } from '#core/health/healthFacts';
 import { maxLogLines } from '../nodes/probeScript';
 import { getObjects, listEtcdPods, readPodLog, type Scope } from '../tunnels/kubectl';
 import { onlyOf, type ProgramTools } from '../tunnels/tunnelPrograms';
@@ -70,7 +70,7 @@ async function guessPeerUrl(clientUrl: string, signal: AbortSignal): Promise<str
   if (url.startsWith('https:')) {
     return url;
   }
-  const { detectTls } = await import('../../core/etcd/detectTls');
+  const { detectTls } = await import('#core/etcd/detectTls');
   const address = url.slice('http://'.length);
   const { value: isSecure } = await settleAsFact(detectTls(address, { timeoutMilliseconds: maxDetection, signal }));
   return isSecure ? `https://${address}` : url;

@@ -7,9 +7,9 @@
 import type { SrvRecord } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
 import * as l10n from '@vscode/l10n';
-import { onAbort } from '../../core/base/abortSignals';
-import { throwIfAborted } from '../../core/base/errors';
-import { shortened } from '../../report/messageText';
+import { onAbort } from '#core/base/abortSignals';
+import { throwIfAborted } from '#core/base/errors';
+import { shortened } from '#report/messageText';
 import { type GivenSetting, SettingError } from './givenSettings';
 
 export interface Discovery {

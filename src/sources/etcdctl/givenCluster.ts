@@ -4,9 +4,9 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { socketPathOf } from '../../core/base/localAddresses';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import { shortened } from '../../report/messageText';
+import { socketPathOf } from '#core/base/localAddresses';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { shortened } from '#report/messageText';
 import { parseEndpoint, type Scheme, splitEndpoints, usesTls } from '../settings/endpointInput';
 import { endpointProblemText } from '../settings/endpointProblemText';
 import { discoverEndpoints } from './discoverEndpoints';

@@ -4,7 +4,7 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { shortened } from '../../report/messageText';
+import { shortened } from '#report/messageText';
 import { flagName, formerVariables, type SettingName, settingNames, settingRules, variableName } from './settingTable';
 
 export type Flags = { readonly [Name in SettingName]?: string | undefined };

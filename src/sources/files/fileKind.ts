@@ -1,9 +1,9 @@
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { hasCode } from '../../core/base/errors';
-import { findBackupStore } from '../../core/snapshot/backupParts';
-import { findDatabase } from '../../core/snapshot/findDatabase';
-import { readFormat } from '../../core/snapshot/unpacking';
+import { hasCode } from '#core/base/errors';
+import { findBackupStore } from '#core/snapshot/backupParts';
+import { findDatabase } from '#core/snapshot/findDatabase';
+import { readFormat } from '#core/snapshot/unpacking';
 
 /** What to open, and as what. */
 export interface FileKind {

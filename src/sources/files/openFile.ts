@@ -1,11 +1,11 @@
 import { basename, dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
-import { removeLeftFolders } from '../../core/base/ownFolders';
-import { findBackupStore, parseBackupPart } from '../../core/snapshot/backupParts';
-import { openSnapshot, type SnapshotOptions } from '../../core/snapshot/openSnapshot';
-import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
-import { isCompressed, type PackedFormat, readFormat } from '../../core/snapshot/unpacking';
+import { EtcdscopeError, isEtcdscopeError } from '#core/base/errors';
+import { removeLeftFolders } from '#core/base/ownFolders';
+import { findBackupStore, parseBackupPart } from '#core/snapshot/backupParts';
+import { openSnapshot, type SnapshotOptions } from '#core/snapshot/openSnapshot';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import { isCompressed, type PackedFormat, readFormat } from '#core/snapshot/unpacking';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { unpackStore } from './openStore';
 import { unpackKine } from './unpackKine';

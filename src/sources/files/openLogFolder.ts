@@ -1,12 +1,12 @@
 import { constants, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { removeLeftFolders } from '../../core/base/ownFolders';
-import { canAccess, fullPath } from '../../core/base/regularFile';
-import { findBackupStore } from '../../core/snapshot/backupParts';
-import { openWriteAheadLog } from '../../core/snapshot/openWriteAheadLog';
-import type { WriteAheadLog } from '../../core/snapshot/writeAheadLog';
-import type { LogFile } from '../../report/connectionConfiguration';
+import { removeLeftFolders } from '#core/base/ownFolders';
+import { canAccess, fullPath } from '#core/base/regularFile';
+import { findBackupStore } from '#core/snapshot/backupParts';
+import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import type { LogFile } from '#report/connectionConfiguration';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { type OpenedFile, withPath } from './openFile';
 import { openStore } from './openStore';

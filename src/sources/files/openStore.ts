@@ -5,19 +5,19 @@
 
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
-import { makeOwnFolder, removeLeftFolders } from '../../core/base/ownFolders';
+import { EtcdscopeError, isEtcdscopeError } from '#core/base/errors';
+import { makeOwnFolder, removeLeftFolders } from '#core/base/ownFolders';
 import {
   type BackupPart,
   type BackupStore,
   type ChainPart,
   chooseParts,
   classifyFailure,
-} from '../../core/snapshot/backupParts';
-import { type FullBackup, type OpenedParts, openIncrements } from '../../core/snapshot/openIncrements';
-import { describeSnapshot } from '../../core/snapshot/openSnapshot';
-import { isCompressed, readFormat } from '../../core/snapshot/unpacking';
-import type { WriteAheadLog } from '../../core/snapshot/writeAheadLog';
+} from '#core/snapshot/backupParts';
+import { type FullBackup, type OpenedParts, openIncrements } from '#core/snapshot/openIncrements';
+import { describeSnapshot } from '#core/snapshot/openSnapshot';
+import { isCompressed, readFormat } from '#core/snapshot/unpacking';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { type UnpackedSnapshot, unpackedAt, unpackSnapshot } from './unpackSnapshot';
 

@@ -1,9 +1,9 @@
 /** Finds the databases and logs in what a user names for a rebuild. Unlike a source, they need not be readable. */
 
 import { dirname } from 'node:path';
-import type { SurvivingFiles } from '../../capabilities/source';
-import { presentItems } from '../../core/base/collections';
-import { EtcdscopeError } from '../../core/base/errors';
+import type { SurvivingFiles } from '#capabilities/source';
+import { presentItems } from '#core/base/collections';
+import { EtcdscopeError } from '#core/base/errors';
 import {
   chooseParts,
   endStoreAt,
@@ -11,11 +11,11 @@ import {
   listParts,
   type Moment,
   parseBackupPart,
-} from '../../core/snapshot/backupParts';
-import { findMemberFiles } from '../../core/snapshot/findDatabase';
-import { listLeftOut } from '../../core/snapshot/rebuildAccount';
-import type { RebuildSource } from '../../core/snapshot/rebuildSnapshot';
-import { readFormat } from '../../core/snapshot/unpacking';
+} from '#core/snapshot/backupParts';
+import { findMemberFiles } from '#core/snapshot/findDatabase';
+import { listLeftOut } from '#core/snapshot/rebuildAccount';
+import type { RebuildSource } from '#core/snapshot/rebuildSnapshot';
+import { readFormat } from '#core/snapshot/unpacking';
 import { openFileSource } from '../openFileSource';
 import type { FileOpening } from './fileOpening';
 import { unpackDatabase, withPath } from './openFile';

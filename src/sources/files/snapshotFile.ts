@@ -1,6 +1,6 @@
-import type { Corruption } from '../../capabilities/source';
-import { Limiter } from '../../core/base/concurrency';
-import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
+import type { Corruption } from '#capabilities/source';
+import { Limiter } from '#core/base/concurrency';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
 
 /** Each check reads a whole file, so several files are checked one after the other. */
 const limiter = new Limiter(1);

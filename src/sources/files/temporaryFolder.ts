@@ -1,10 +1,10 @@
 import { lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
-import { makeOwnFolder, removeLeftFolders, removeOwnFolder } from '../../core/base/ownFolders';
-import { removeLeftFiles } from '../../core/base/partialFiles';
-import { removeAtExit } from '../../core/base/regularFile';
-import { sharedFolder } from '../../core/base/workNotes';
+import { makeOwnFolder, removeLeftFolders, removeOwnFolder } from '#core/base/ownFolders';
+import { removeLeftFiles } from '#core/base/partialFiles';
+import { removeAtExit } from '#core/base/regularFile';
+import { sharedFolder } from '#core/base/workNotes';
 
 export interface TemporaryFolder {
   readonly path: string;

@@ -1,18 +1,12 @@
 import { realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
-import { makeOwnFolder } from '../../core/base/ownFolders';
-import {
-  createPrivateFile,
-  fileVersion,
-  fullPath,
-  openRegularFile,
-  statRegularFile,
-} from '../../core/base/regularFile';
-import { type JobOptions, runInThread } from '../../core/snapshot/runJob';
-import type { KineOrigin } from '../../core/snapshot/snapshotDescription';
-import { requireSpace, unpackError } from '../../core/snapshot/unpacking';
+import { EtcdscopeError, throwIfAborted } from '#core/base/errors';
+import { makeOwnFolder } from '#core/base/ownFolders';
+import { createPrivateFile, fileVersion, fullPath, openRegularFile, statRegularFile } from '#core/base/regularFile';
+import { type JobOptions, runInThread } from '#core/snapshot/runJob';
+import type { KineOrigin } from '#core/snapshot/snapshotDescription';
+import { requireSpace, unpackError } from '#core/snapshot/unpacking';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
 /**

@@ -1,9 +1,9 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { presentItems } from '../../core/base/collections';
-import { EtcdscopeError } from '../../core/base/errors';
-import { makeOwnFolder } from '../../core/base/ownFolders';
-import { type JobOptions, runInThread } from '../../core/snapshot/runJob';
+import { presentItems } from '#core/base/collections';
+import { EtcdscopeError } from '#core/base/errors';
+import { makeOwnFolder } from '#core/base/ownFolders';
+import { type JobOptions, runInThread } from '#core/snapshot/runJob';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
 /**

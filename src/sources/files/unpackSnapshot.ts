@@ -1,14 +1,14 @@
 import { rmSync } from 'node:fs';
 import { type FileHandle, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
-import { makeOwnFolder } from '../../core/base/ownFolders';
-import { createPrivateFile } from '../../core/base/regularFile';
-import { metaPagesEnd, readDatabaseLayout } from '../../core/snapshot/databaseLayout';
-import { openForReading } from '../../core/snapshot/openSnapshot';
-import type { BackupChain } from '../../core/snapshot/rebuildAccount';
-import type { KineOrigin } from '../../core/snapshot/snapshotDescription';
-import { digestBytes } from '../../core/snapshot/snapshotDigest';
+import { EtcdscopeError, throwIfAborted } from '#core/base/errors';
+import { makeOwnFolder } from '#core/base/ownFolders';
+import { createPrivateFile } from '#core/base/regularFile';
+import { metaPagesEnd, readDatabaseLayout } from '#core/snapshot/databaseLayout';
+import { openForReading } from '#core/snapshot/openSnapshot';
+import type { BackupChain } from '#core/snapshot/rebuildAccount';
+import type { KineOrigin } from '#core/snapshot/snapshotDescription';
+import { digestBytes } from '#core/snapshot/snapshotDigest';
 import {
   decompress,
   maxUnpackedBytes,
@@ -16,7 +16,7 @@ import {
   requireSpace,
   tooLargeToUnpackError,
   unpackError,
-} from '../../core/snapshot/unpacking';
+} from '#core/snapshot/unpacking';
 
 export interface UnpackOptions {
   readonly signal?: AbortSignal;

@@ -2,8 +2,8 @@
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { throwIfAborted, throwIfUnexpected } from '../../core/base/errors';
-import type { MachineAnswer } from '../../core/repair/goneMachines';
+import { throwIfAborted, throwIfUnexpected } from '#core/base/errors';
+import type { MachineAnswer } from '#core/repair/goneMachines';
 import { runOnHost, sshSilence } from '../tunnels/ssh';
 import type { ProgramTools } from '../tunnels/tunnelPrograms';
 

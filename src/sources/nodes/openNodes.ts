@@ -2,11 +2,11 @@
 
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import type { NodeAccess } from '../../capabilities/nodeAccess';
-import { getOrCreate } from '../../core/base/collections';
-import { diagnose, listProfiles } from '../../core/diagnosis/diagnose';
-import type { NodeProfile } from '../../core/nodes/nodeProfile';
-import { type ConnectionConfiguration, toSshField } from '../../report/connectionConfiguration';
+import type { NodeAccess } from '#capabilities/nodeAccess';
+import { getOrCreate } from '#core/base/collections';
+import { diagnose, listProfiles } from '#core/diagnosis/diagnose';
+import type { NodeProfile } from '#core/nodes/nodeProfile';
+import { type ConnectionConfiguration, toSshField } from '#report/connectionConfiguration';
 import type { Login } from '../diagnostics/askMembers';
 import { gatherDiagnostics } from '../diagnostics/gatherDiagnostics';
 import { withSurvivingFiles } from '../files/openSurvivingFiles';

@@ -1,9 +1,9 @@
 /** Opens a shell of root on a node: through one session of ssh, or on this machine. */
 
-import { throwIfAborted } from '../../core/base/errors';
-import { singleQuoted } from '../../core/base/shellQuoting';
-import { lockFile, lockSeconds, nodeFolder } from '../../core/nodes/nodePaths';
-import type { NodeShell, ScriptResult } from '../../core/nodes/nodeShell';
+import { throwIfAborted } from '#core/base/errors';
+import { singleQuoted } from '#core/base/shellQuoting';
+import { lockFile, lockSeconds, nodeFolder } from '#core/nodes/nodePaths';
+import type { NodeShell, ScriptResult } from '#core/nodes/nodeShell';
 import { createMark, type HostShell } from '../tunnels/hostShell';
 import { openRootShell, rootError } from '../tunnels/rootShell';
 import { maxStartMilliseconds, programError } from '../tunnels/tunnelPrograms';

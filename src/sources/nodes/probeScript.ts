@@ -4,10 +4,10 @@
  * has the node below `/host`.
  */
 
-import { allDistributions, collectFromDistributions } from '../../core/nodes/distributions';
-import { lockFile } from '../../core/nodes/nodePaths';
-import { defineFindOwner, defineIsTrusted } from '../../core/nodes/ownership';
-import { journalFile } from '../../core/repair/earlierRepair';
+import { allDistributions, collectFromDistributions } from '#core/nodes/distributions';
+import { lockFile } from '#core/nodes/nodePaths';
+import { defineFindOwner, defineIsTrusted } from '#core/nodes/ownership';
+import { journalFile } from '#core/repair/earlierRepair';
 import { settingsFilter } from './settingsFilter';
 
 /** `outline` reads no file and uses no sudo. `profile` has all that a `NodeProfile` requires. */

@@ -1,13 +1,13 @@
 /** Turns the output of the probe into a `NodeProfile`. */
 
-import { isSignedBy, readCertificates } from '../../core/diagnosis/certificateFile';
-import { second } from '../../core/diagnosis/evidence';
-import { flagsIn, isLiteral, readSettings } from '../../core/diagnosis/settingsFile';
-import { findHostPath, readManifest } from '../../core/diagnosis/staticPodManifest';
-import type { DistributionLayout } from '../../core/nodes/distributionLayout';
-import { usualDataDirectory } from '../../core/nodes/nodePaths';
-import type { Flags, Launcher, NodeCertificate, NodeDatabase, NodeProfile } from '../../core/nodes/nodeProfile';
-import type { ClientFiles } from '../../core/nodes/nodeSetup';
+import { isSignedBy, readCertificates } from '#core/diagnosis/certificateFile';
+import { second } from '#core/diagnosis/evidence';
+import { flagsIn, isLiteral, readSettings } from '#core/diagnosis/settingsFile';
+import { findHostPath, readManifest } from '#core/diagnosis/staticPodManifest';
+import type { DistributionLayout } from '#core/nodes/distributionLayout';
+import { usualDataDirectory } from '#core/nodes/nodePaths';
+import type { Flags, Launcher, NodeCertificate, NodeDatabase, NodeProfile } from '#core/nodes/nodeProfile';
+import type { ClientFiles } from '#core/nodes/nodeSetup';
 import { etcdOfApiServer, findDistributions } from '../tunnels/nodeFinder';
 import type { ProbeOutput, ProbePart } from './runProbe';
 

@@ -1,9 +1,9 @@
 /** Runs the probe on a node: through ssh, or on this machine. */
 
 import { execFile } from 'node:child_process';
-import { EtcdscopeError } from '../../core/base/errors';
-import { singleQuoted } from '../../core/base/shellQuoting';
-import type { SudoRefusal } from '../../report/errors/texts/tunnelTexts';
+import { EtcdscopeError } from '#core/base/errors';
+import { singleQuoted } from '#core/base/shellQuoting';
+import type { SudoRefusal } from '#report/errors/texts/tunnelTexts';
 import { createMark } from '../tunnels/hostShell';
 import { openRootShell } from '../tunnels/rootShell';
 import { runOnHost } from '../tunnels/ssh';

@@ -4,17 +4,12 @@
  * settings and the members can have changed since.
  */
 
-import {
-  mayBeProduction,
-  refuseIfReadOnly,
-  unknownProtectionError,
-  withProtection,
-} from '../../capabilities/protection';
-import type { ClusterSource } from '../../capabilities/source';
-import { EtcdscopeError } from '../../core/base/errors';
-import type { EtcdStore } from '../../core/etcd/etcdStore';
-import { writerKey } from '../../core/etcd/writerKey';
-import { type ConnectionConfiguration, describeAddress } from '../../report/connectionConfiguration';
+import { mayBeProduction, refuseIfReadOnly, unknownProtectionError, withProtection } from '#capabilities/protection';
+import type { ClusterSource } from '#capabilities/source';
+import { EtcdscopeError } from '#core/base/errors';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { writerKey } from '#core/etcd/writerKey';
+import { type ConnectionConfiguration, describeAddress } from '#report/connectionConfiguration';
 import { decideProtection } from './decideProtection';
 import { type Membership, membershipOf } from './matchCluster';
 

@@ -2,12 +2,12 @@
 
 import { networkInterfaces } from 'node:os';
 import { LRUCache } from 'lru-cache';
-import { isOutage, throwIfUnexpected } from '../../core/base/errors';
-import { isLoopback } from '../../core/base/localAddresses';
-import { parseEndpoints } from '../../core/etcd/endpoint';
-import type { EtcdReader } from '../../core/etcd/etcdReader';
-import type { ClusterMember } from '../../core/etcd/memberStatus';
-import { type ConnectionAddress, describeAddress, sshHosts } from '../../report/connectionConfiguration';
+import { isOutage, throwIfUnexpected } from '#core/base/errors';
+import { isLoopback } from '#core/base/localAddresses';
+import { parseEndpoints } from '#core/etcd/endpoint';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { ClusterMember } from '#core/etcd/memberStatus';
+import { type ConnectionAddress, describeAddress, sshHosts } from '#report/connectionConfiguration';
 import { lookUpHost } from './lookUpHost';
 
 export type MemberAddresses = Pick<ClusterMember, 'name' | 'clientUrls' | 'peerUrls'>;

@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path';
-import { parseMaxAge } from '../../capabilities/backups/check/maxAge';
-import { isRecord } from '../../core/base/collections';
-import { parseRemotePath } from '../../core/base/remotePath';
+import { parseMaxAge } from '#capabilities/backups/check/maxAge';
+import { isRecord } from '#core/base/collections';
+import { parseRemotePath } from '#core/base/remotePath';
 import {
   type ConnectionColor,
   type ConnectionConfiguration,
@@ -9,7 +9,7 @@ import {
   connectionColors,
   type EtcdPods,
   toSshField,
-} from '../../report/connectionConfiguration';
+} from '#report/connectionConfiguration';
 import { type EndpointProblem, parseEndpoint, type Scheme, schemeOf } from './endpointInput';
 
 /**

@@ -1,7 +1,7 @@
 /** Exports and imports connections as a file, for a colleague or a different machine. An imported file is untrusted. */
-import { isRecord } from '../../core/base/collections';
-import { tryParseJson } from '../../core/kubernetes/json';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { isRecord } from '#core/base/collections';
+import { tryParseJson } from '#core/kubernetes/json';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 
 export type SharedConnection = Omit<ConnectionConfiguration, 'id' | 'connectOnStart'>;

@@ -1,5 +1,5 @@
 /** Parses the client URL of an etcd member: `http(s)://host:port` or `unix:///path`. */
-import { socketPathOf } from '../../core/base/localAddresses';
+import { socketPathOf } from '#core/base/localAddresses';
 
 export type EndpointProblem =
   | 'unknownScheme'

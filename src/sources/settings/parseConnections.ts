@@ -1,5 +1,5 @@
-import { isRecord } from '../../core/base/collections';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { isRecord } from '#core/base/collections';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 
 export interface ParsedConnections {

@@ -4,11 +4,11 @@ import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
-import { isRecord } from '../../core/base/collections';
-import { EtcdscopeError } from '../../core/base/errors';
-import { statRegularFile } from '../../core/base/regularFile';
-import { readTextFile } from '../../core/base/textFile';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { isRecord } from '#core/base/collections';
+import { EtcdscopeError } from '#core/base/errors';
+import { statRegularFile } from '#core/base/regularFile';
+import { readTextFile } from '#core/base/textFile';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { parseConnections } from './parseConnections';
 
 /** The connections of one settings file, also those that cannot be used, and its setting for agents. */

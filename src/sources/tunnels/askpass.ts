@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { Limiter } from '../../core/base/concurrency';
+import { Limiter } from '#core/base/concurrency';
 import { maxQuestionLength } from './helperScripts';
 
 export interface SshQuestion {

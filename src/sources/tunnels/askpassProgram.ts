@@ -5,7 +5,7 @@
 
 import { execFile } from 'node:child_process';
 import { join, sep } from 'node:path';
-import { createPrivateFile } from '../../core/base/regularFile';
+import { createPrivateFile } from '#core/base/regularFile';
 import { askpassScript } from './helperScripts';
 
 /**

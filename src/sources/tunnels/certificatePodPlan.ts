@@ -3,10 +3,10 @@
  */
 
 import { posix } from 'node:path';
-import { type JsonObject, type JsonValue, listAt } from '../../core/kubernetes/json';
-import { distributions } from '../../core/nodes/distributions';
-import type { ClientFiles } from '../../core/nodes/nodeSetup';
-import { type PodPlan, podLifetimeSeconds } from '../../report/certificatePodQuestion';
+import { type JsonObject, type JsonValue, listAt } from '#core/kubernetes/json';
+import { distributions } from '#core/nodes/distributions';
+import type { ClientFiles } from '#core/nodes/nodeSetup';
+import { type PodPlan, podLifetimeSeconds } from '#report/certificatePodQuestion';
 import { nameGrammar } from './kubectl';
 import { textOrEmpty } from './tunnelPrograms';
 

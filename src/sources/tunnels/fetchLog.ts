@@ -1,8 +1,8 @@
 /** Copies the write-ahead log of a member through ssh, with commands that only read. */
 
-import { replacePrivateFile } from '../../core/base/partialFiles';
-import { shellWord } from '../../core/base/shellQuoting';
-import { collectFromDistributions } from '../../core/nodes/distributions';
+import { replacePrivateFile } from '#core/base/partialFiles';
+import { shellWord } from '#core/base/shellQuoting';
+import { collectFromDistributions } from '#core/nodes/distributions';
 import { openRootShell, rootError } from './rootShell';
 import { type ProgramTools, programError } from './tunnelPrograms';
 

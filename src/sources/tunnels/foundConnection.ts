@@ -1,6 +1,6 @@
 /** Finds the one cluster behind a host or a context, for front ends that ask no questions. */
 
-import { type ConnectionConfiguration, sshHosts, toSshField } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts, toSshField } from '#report/connectionConfiguration';
 import { listEtcdPods, type Scope } from './kubectl';
 import { type FoundEtcd, findOnHost } from './nodeFinder';
 import { findInNamespace } from './podFinder';

@@ -1,9 +1,9 @@
 /** Finds the etcd of a control plane node, and reads its certificates there. */
 
 import { posix } from 'node:path';
-import { shellWord, singleQuoted } from '../../core/base/shellQuoting';
-import { allDistributions } from '../../core/nodes/distributions';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { shellWord, singleQuoted } from '#core/base/shellQuoting';
+import { allDistributions } from '#core/nodes/distributions';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { mayExist } from '../nodes/probeScript';
 import { type ProbeOutput, runProbe } from '../nodes/runProbe';
 import { openRootShell, rootError } from './rootShell';

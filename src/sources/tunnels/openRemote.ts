@@ -2,9 +2,9 @@
  * Opens a cluster that has tunnels, or certificates that are not on this machine. Loaded by the first such connection.
  */
 
-import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import type { Transport } from '../../core/etcd/transport';
-import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
+import { EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
+import type { Transport } from '#core/etcd/transport';
+import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
 import type { OpenedCluster } from '../openedConnection';
 import { type PodApprover, readThroughPod } from './certificatePod';
 import { kubectlForwarder, readReferences } from './kubectl';

@@ -3,11 +3,11 @@
  * one. So the password is written only while sudo waits for it, and sudo never reads a script as a password.
  */
 
-import { getOrCreate } from '../../core/base/collections';
-import { Limiter } from '../../core/base/concurrency';
-import { EtcdscopeError, throwIfAborted, throwUnless } from '../../core/base/errors';
-import { singleQuoted } from '../../core/base/shellQuoting';
-import type { SudoRefusal, TunnelReason } from '../../report/errors/texts/tunnelTexts';
+import { getOrCreate } from '#core/base/collections';
+import { Limiter } from '#core/base/concurrency';
+import { EtcdscopeError, throwIfAborted, throwUnless } from '#core/base/errors';
+import { singleQuoted } from '#core/base/shellQuoting';
+import type { SudoRefusal, TunnelReason } from '#report/errors/texts/tunnelTexts';
 import { oneQuestion } from './askpass';
 import { HostShell } from './hostShell';
 import type { SudoPasswords } from './sudoPasswords';

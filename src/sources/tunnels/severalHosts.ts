@@ -1,8 +1,8 @@
 /** Several nodes of one cluster, of which any can be down. */
 
-import { EtcdscopeError, hasCode } from '../../core/base/errors';
-import type { Endpoint } from '../../core/etcd/endpoint';
-import type { Route, Transport } from '../../core/etcd/transport';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import type { Endpoint } from '#core/etcd/endpoint';
+import type { Route, Transport } from '#core/etcd/transport';
 
 /** Returns the hosts in what a user has typed, with spaces or commas between them. */
 export function splitHosts(text: string): readonly string[] {

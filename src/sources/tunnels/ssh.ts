@@ -6,9 +6,9 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { presentItems } from '../../core/base/collections';
-import { EtcdscopeError } from '../../core/base/errors';
-import { readRegularFile } from '../../core/base/regularFile';
+import { presentItems } from '#core/base/collections';
+import { EtcdscopeError } from '#core/base/errors';
+import { readRegularFile } from '#core/base/regularFile';
 import {
   checkedName,
   type Invocation,

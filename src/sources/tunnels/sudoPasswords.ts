@@ -1,4 +1,4 @@
-import type { SudoRefusal } from '../../report/errors/texts/tunnelTexts';
+import type { SudoRefusal } from '#report/errors/texts/tunnelTexts';
 
 export interface SudoQuestion {
   readonly host: string;

@@ -3,10 +3,10 @@
  * because its process runs.
  */
 
-import { getOrCreate } from '../../core/base/collections';
-import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import type { Endpoint } from '../../core/etcd/endpoint';
-import type { LocalAddress, Route, Transport } from '../../core/etcd/transport';
+import { getOrCreate } from '#core/base/collections';
+import { EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
+import type { Endpoint } from '#core/etcd/endpoint';
+import type { LocalAddress, Route, Transport } from '#core/etcd/transport';
 import { type Destination, maxStartMilliseconds, programError } from './tunnelPrograms';
 
 export interface ForwardListener {

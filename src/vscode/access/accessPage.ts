@@ -13,14 +13,14 @@ import {
   revokeCapability,
   revokeRoleCapability,
   root,
-} from '../../capabilities/access';
-import type { Capability } from '../../capabilities/capability';
-import type { ClusterChange } from '../../capabilities/clusterChange';
-import { EtcdscopeError } from '../../core/base/errors';
-import { keyText } from '../../core/keyspace/keyText';
-import { about } from '../../report/buttons';
-import { prefixProblem } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+} from '#capabilities/access/index';
+import type { Capability } from '#capabilities/capability';
+import type { ClusterChange } from '#capabilities/clusterChange';
+import { EtcdscopeError } from '#core/base/errors';
+import { keyText } from '#core/keyspace/keyText';
+import { about } from '#report/buttons';
+import { prefixProblem } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
 import { capabilityPage } from '../shared/panels/capabilityPage';
 import { runInWindow } from '../shared/runInWindow';

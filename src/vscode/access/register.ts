@@ -1,4 +1,4 @@
-import type { Disposable } from '../../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 import { registerReport } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
 

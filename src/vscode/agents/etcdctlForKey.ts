@@ -6,10 +6,10 @@
  */
 
 import { win32 } from 'node:path';
-import { textFromBytes } from '../../core/base/bytes';
-import { presentItems } from '../../core/base/collections';
-import { visibleText } from '../../core/base/visibleText';
-import { etcdctlStart, type ReachedBy } from '../../report/etcdctlCommand';
+import { textFromBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { visibleText } from '#core/base/visibleText';
+import { etcdctlStart, type ReachedBy } from '#report/etcdctlCommand';
 
 /** `bash` includes zsh. `posix` is any other shell with `printf`, such as fish. */
 export type Shell = 'bash' | 'posix' | 'powershell' | 'other';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
-import { settings } from '../../manifest/ids';
-import { parseConnections } from '../../sources/settings/parseConnections';
-import { listProfiles, readUserSettings } from '../../sources/settings/userSettings';
+import { settings } from '#manifest/ids';
+import { parseConnections } from '#sources/settings/parseConnections';
+import { listProfiles, readUserSettings } from '#sources/settings/userSettings';
 
 /**
  * Returns the path of the settings that have the connections of this window, because the command line cannot find them

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { agentTools } from '../../manifest/ids';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { agentTools } from '#manifest/ids';
 import { registerCommands } from '../shared/commandRegistry';
 import type { AgentServices } from './agentCommands';
 

@@ -1,21 +1,21 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { AnswerOf } from '../../capabilities/answer';
+import type { AnswerOf } from '#capabilities/answer';
 import {
   type BackupsButton,
   backupFolder,
   checkBackupsCapability,
   findNewest,
   keysFolder,
-} from '../../capabilities/backups';
-import { throwIfUnexpected } from '../../core/base/errors';
-import { commands } from '../../manifest/commands';
-import { about } from '../../report/buttons';
-import { type ConnectionConfiguration, isCluster, sshHosts } from '../../report/connectionConfiguration';
-import { errorSentence } from '../../report/errors/errorSentences';
-import { shortened } from '../../report/messageText';
-import { fetchFile, openBackupAccess } from '../../sources/backups';
-import { isBackupLocation } from '../../sources/settings/connectionEntry';
+} from '#capabilities/backups/index';
+import { throwIfUnexpected } from '#core/base/errors';
+import { commands } from '#manifest/commands';
+import { about } from '#report/buttons';
+import { type ConnectionConfiguration, isCluster, sshHosts } from '#report/connectionConfiguration';
+import { errorSentence } from '#report/errors/errorSentences';
+import { shortened } from '#report/messageText';
+import { fetchFile, openBackupAccess } from '#sources/backups/index';
+import { isBackupLocation } from '#sources/settings/connectionEntry';
 import { connectedServer } from '../shared/connections/connectedSource';
 import { programTools } from '../shared/connections/remotePrompts';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';

@@ -1,6 +1,6 @@
-import { removeOwnFolder } from '../../core/base/ownFolders';
-import { makeTemporaryFolder, type TemporaryFolder } from '../../sources/files/temporaryFolder';
-import { startGuard } from '../../sources/tunnels/tunnelPrograms';
+import { removeOwnFolder } from '#core/base/ownFolders';
+import { makeTemporaryFolder, type TemporaryFolder } from '#sources/files/temporaryFolder';
+import { startGuard } from '#sources/tunnels/tunnelPrograms';
 
 /**
  * Creates a temporary folder that is deleted as soon as this process ends, also if it is killed. The process that works

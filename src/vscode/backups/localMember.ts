@@ -1,12 +1,12 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { recordFolderProcess } from '../../core/base/ownFolders';
-import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
-import { commands } from '../../manifest/commands';
-import { shortened } from '../../report/messageText';
-import { type EtcdPrograms, findEtcdPrograms, restorePrivateMember } from '../../sources/backups/privateMember';
-import type { TemporaryFolder } from '../../sources/files/temporaryFolder';
+import { recordFolderProcess } from '#core/base/ownFolders';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import { commands } from '#manifest/commands';
+import { shortened } from '#report/messageText';
+import { type EtcdPrograms, findEtcdPrograms, restorePrivateMember } from '#sources/backups/privateMember';
+import type { TemporaryFolder } from '#sources/files/temporaryFolder';
 import { connectedSource } from '../shared/connections/connectedSource';
 import { confirmDanger } from '../shared/dialogs/confirmation';
 import {

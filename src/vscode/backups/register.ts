@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Disposable } from '../../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 import { registerCommands } from '../shared/commandRegistry';
 import { registerReport } from '../shared/panels/registerTabs';
 import type { SnapshotServices } from './snapshotEntry';

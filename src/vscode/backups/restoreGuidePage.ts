@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { AnswerOf } from '../../capabilities/answer';
-import { describeSystem, isDataDirectory, restoreGuideCapability } from '../../capabilities/backups';
-import { distributions } from '../../core/nodes/distributions';
-import { usualDataDirectory } from '../../core/nodes/nodePaths';
-import { type System, systems } from '../../core/nodes/nodeSetup';
-import { isCluster } from '../../report/connectionConfiguration';
-import { shortened } from '../../report/messageText';
+import type { AnswerOf } from '#capabilities/answer';
+import { describeSystem, isDataDirectory, restoreGuideCapability } from '#capabilities/backups/index';
+import { distributions } from '#core/nodes/distributions';
+import { usualDataDirectory } from '#core/nodes/nodePaths';
+import { type System, systems } from '#core/nodes/nodeSetup';
+import { isCluster } from '#report/connectionConfiguration';
+import { shortened } from '#report/messageText';
 import { connectedSource } from '../shared/connections/connectedSource';
 import type { Connection } from '../shared/connections/connection';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';

@@ -5,10 +5,10 @@ import { promisify } from 'node:util';
 import { brotliDecompress, gzip } from 'node:zlib';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { replacePrivateFile } from '../../core/base/partialFiles';
-import { readRegularFile, statRegularFile } from '../../core/base/regularFile';
-import { commands } from '../../manifest/commands';
-import { sampleFiles, views } from '../../manifest/ids';
+import { replacePrivateFile } from '#core/base/partialFiles';
+import { readRegularFile, statRegularFile } from '#core/base/regularFile';
+import { commands } from '#manifest/commands';
+import { sampleFiles, views } from '#manifest/ids';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
 const maxBytes = 2 ** 20;

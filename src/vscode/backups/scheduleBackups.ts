@@ -10,8 +10,8 @@ import {
   pkiWarning,
   schedules,
   systemdFiles,
-} from '../../capabilities/backups';
-import { numberText } from '../../report/messageText';
+} from '#capabilities/backups/index';
+import { numberText } from '#report/messageText';
 import { readableReader } from '../shared/connections/connectedSource';
 import { chooseCluster } from '../shared/dialogs/chooseConnection';
 import { showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';

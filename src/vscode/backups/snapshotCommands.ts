@@ -3,21 +3,21 @@ import { access } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { FileSource } from '../../capabilities/source';
-import { EtcdscopeError, hasCode } from '../../core/base/errors';
+import type { FileSource } from '#capabilities/source';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
 import {
   type BackupPart,
   chooseParts,
   findBackupStore,
   listLastBackupParts,
   parseBackupPart,
-} from '../../core/snapshot/backupParts';
-import { commands } from '../../manifest/commands';
-import { views } from '../../manifest/ids';
-import { isFile, type LogSources, sourceKind } from '../../report/connectionConfiguration';
-import { errorSentence } from '../../report/errors/errorSentences';
-import { shortened } from '../../report/messageText';
-import { type FileKind, looksLikeLog, otherKind } from '../../sources/files/fileKind';
+} from '#core/snapshot/backupParts';
+import { commands } from '#manifest/commands';
+import { views } from '#manifest/ids';
+import { isFile, type LogSources, sourceKind } from '#report/connectionConfiguration';
+import { errorSentence } from '#report/errors/errorSentences';
+import { shortened } from '#report/messageText';
+import { type FileKind, looksLikeLog, otherKind } from '#sources/files/fileKind';
 import type { Connection } from '../shared/connections/connection';
 import { pickConnection } from '../shared/dialogs/chooseConnection';
 import { offerCommands, showErrorMessage, showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';

@@ -1,4 +1,4 @@
-import { compareBytes } from '../../core/base/bytes';
+import { compareBytes } from '#core/base/bytes';
 import { bytesOfNode, type LoadedLevel } from './treeNode';
 
 export type AdjacentPage = 'previous' | 'next';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { allClustersText, type Urgency } from '../../capabilities/health/shared/clusterSummary';
-import type { Disposable } from '../../core/base/disposable';
-import { commands } from '../../manifest/commands';
+import { allClustersText, type Urgency } from '#capabilities/health/shared/clusterSummary';
+import type { Disposable } from '#core/base/disposable';
+import { commands } from '#manifest/commands';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';
 
 /** The row above several clusters, which names the one that needs attention first. */

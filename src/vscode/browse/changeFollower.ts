@@ -1,6 +1,6 @@
-import { hasCode } from '../../core/base/errors';
-import { type KeyRange, nextKey, prefixEnd } from '../../core/base/keyRange';
-import { reachesRangeEnd } from '../../core/keyspace/spans';
+import { hasCode } from '#core/base/errors';
+import { type KeyRange, nextKey, prefixEnd } from '#core/base/keyRange';
+import { reachesRangeEnd } from '#core/keyspace/spans';
 import type { KeyChange } from '../shared/writes/keyChanges';
 import type { ConnectionTree } from './connectionTree';
 import { exists, type ParentNode, type PrefixNode, rowOfKey } from './treeNode';

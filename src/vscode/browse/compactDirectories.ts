@@ -1,7 +1,7 @@
-import { prefixEnd, prefixRange } from '../../core/base/keyRange';
-import type { CallOptions, RangeRequest } from '../../core/base/keyValue';
-import { type Delimiters, delimitersFrom, nextDelimiter } from '../../core/keyspace/delimiters';
-import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keyspaceReader';
+import { prefixEnd, prefixRange } from '#core/base/keyRange';
+import type { CallOptions, RangeRequest } from '#core/base/keyValue';
+import { type Delimiters, delimitersFrom, nextDelimiter } from '#core/keyspace/delimiters';
+import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
 
 /** Maximum number of directories in a level that are compacted. A level with more directories is shown unchanged. */
 const maxDirectories = 8;

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { presentItems } from '../../core/base/collections';
-import { wayText } from '../../report/connectionConfiguration';
-import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
-import { kineSentence } from '../../report/kineSentence';
-import { numberText, shortened } from '../../report/messageText';
-import { describeDoubt } from '../../report/protectionTexts';
+import { presentItems } from '#core/base/collections';
+import { wayText } from '#report/connectionConfiguration';
+import { errorSentence, errorSummary, failureSentence } from '#report/errors/errorSentences';
+import { kineSentence } from '#report/kineSentence';
+import { numberText, shortened } from '#report/messageText';
+import { describeDoubt } from '#report/protectionTexts';
 import { type Connection, type Connections, isKine } from '../shared/connections/connection';
 import { appendPlainText } from '../shared/dialogs/inertText';
 import { stateText } from './connectionItem';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { durationText, numberText } from '../../report/messageText';
+import { durationText, numberText } from '#report/messageText';
 import type { Problems } from './treeNode';
 
 /** Milliseconds after which a count says how old it is. Before that, its age would change with every round. */

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { concatBytes, emptyBytes, equalBytes } from '../../core/base/bytes';
-import { commonDirectory, type Delimiters, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
-import { commands } from '../../manifest/commands';
-import { shortened } from '../../report/messageText';
+import { concatBytes, emptyBytes, equalBytes } from '#core/base/bytes';
+import { commonDirectory, type Delimiters, delimitersFrom, parentOf } from '#core/keyspace/delimiters';
+import { commands } from '#manifest/commands';
+import { shortened } from '#report/messageText';
 import { offerCommands, showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';

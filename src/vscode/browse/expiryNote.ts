@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { readKey } from '../../core/keyspace/readKey';
-import { durationText } from '../../report/messageText';
+import { readKey } from '#core/keyspace/readKey';
+import { durationText } from '#report/messageText';
 import { liveStore } from '../shared/connections/connectedSource';
 import { isKine } from '../shared/connections/connection';
 import type { Services } from '../shared/services';

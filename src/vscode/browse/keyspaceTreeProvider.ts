@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { getOrCreate, presentItems } from '../../core/base/collections';
-import { DisposableOwner } from '../../core/base/disposable';
-import { isCluster } from '../../report/connectionConfiguration';
+import { getOrCreate, presentItems } from '#core/base/collections';
+import { DisposableOwner } from '#core/base/disposable';
+import { isCluster } from '#report/connectionConfiguration';
 import { type Connection, etcdPrefixesOf } from '../shared/connections/connection';
 import type { Memory, Services } from '../shared/services';
 import type { AllClustersRow } from './allClustersItem';

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableOwner } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/emitter';
-import { contextKeys, views } from '../../manifest/ids';
-import { isCluster } from '../../report/connectionConfiguration';
+import { type Disposable, DisposableOwner } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { contextKeys, views } from '#manifest/ids';
+import { isCluster } from '#report/connectionConfiguration';
 import { setContext } from '../shared/commandRegistry';
 import type { Connection } from '../shared/connections/connection';
 import { FollowedConnections } from '../shared/connections/followedConnections';

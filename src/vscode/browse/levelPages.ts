@@ -1,14 +1,14 @@
 /** Reads the pages of a level. Loaded when the first level is listed. */
 
-import { emptyBytes } from '../../core/base/bytes';
-import type { CallOptions } from '../../core/base/keyValue';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { childOfKey, chooseLevel, type LevelCursor } from '../../core/keyspace/levelChild';
-import { type LevelPage, listLevel } from '../../core/keyspace/listLevel';
-import { listPageBefore, type PageBefore, startOfPageBefore } from '../../core/keyspace/pageBefore';
-import type { Span } from '../../core/keyspace/spans';
-import { possibleRegistryOf } from '../../core/kubernetes/registryObjects';
-import { registryOfKey, usualDirectories } from '../../core/kubernetes/registryPath';
+import { emptyBytes } from '#core/base/bytes';
+import type { CallOptions } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { childOfKey, chooseLevel, type LevelCursor } from '#core/keyspace/levelChild';
+import { type LevelPage, listLevel } from '#core/keyspace/listLevel';
+import { listPageBefore, type PageBefore, startOfPageBefore } from '#core/keyspace/pageBefore';
+import type { Span } from '#core/keyspace/spans';
+import { possibleRegistryOf } from '#core/kubernetes/registryObjects';
+import { registryOfKey, usualDirectories } from '#core/kubernetes/registryPath';
 import type { AdjacentPage } from './adjacentPages';
 import { listTopLevel } from './topLevel';
 import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode, type TreeLayout } from './treeNode';
@@ -54,7 +54,7 @@ export async function listPage(
   const prefixes = new Set(unknown.flatMap(({ key }) => possibleRegistryOf(key) ?? []));
   if (prefixes.size > 0) {
     // This loads the schema, which the first rows do not need.
-    const { learnRegistries } = await import('../../capabilities/knownRegistries');
+    const { learnRegistries } = await import('#capabilities/knownRegistries');
     await learnRegistries(source.reader, [...prefixes].slice(0, maxRegistries), source.signal);
   }
   return page;

@@ -1,7 +1,7 @@
-import { compareBytes, emptyBytes, hexFromBytes, startsWithBytes } from '../../core/base/bytes';
-import { type Delimiters, delimiterAtEnd, delimitersFrom } from '../../core/keyspace/delimiters';
-import { keyText } from '../../core/keyspace/keyText';
-import type { LevelChild } from '../../core/keyspace/levelChild';
+import { compareBytes, emptyBytes, hexFromBytes, startsWithBytes } from '#core/base/bytes';
+import { type Delimiters, delimiterAtEnd, delimitersFrom } from '#core/keyspace/delimiters';
+import { keyText } from '#core/keyspace/keyText';
+import type { LevelChild } from '#core/keyspace/levelChild';
 import { pageTowards } from './adjacentPages';
 import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode, rowOfKey } from './treeNode';
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { equalBytes, startsWithBytes } from '../../core/base/bytes';
-import { shortenedKey } from '../../report/keyInput';
+import { equalBytes, startsWithBytes } from '#core/base/bytes';
+import { shortenedKey } from '#report/keyInput';
 import { pageTowards } from './adjacentPages';
 import type { ConnectionTree } from './connectionTree';
 import { bytesOfNode, exists, type LevelNode, type LoadedLevel, type ParentNode } from './treeNode';

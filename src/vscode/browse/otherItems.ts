@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../core/base/bytes';
-import { presentItems } from '../../core/base/collections';
-import { keyText } from '../../core/keyspace/keyText';
-import { commands } from '../../manifest/commands';
-import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
-import { nameText, numberText, shortened } from '../../report/messageText';
+import { bytesFromText } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { keyText } from '#core/keyspace/keyText';
+import { commands } from '#manifest/commands';
+import { errorSentence, errorSummary, failureSentence } from '#report/errors/errorSentences';
+import { nameText, numberText, shortened } from '#report/messageText';
 import type { Connection, Connections } from '../shared/connections/connection';
 import { connectionItem } from './connectionItem';
 import { describeProblems } from './describeProblems';

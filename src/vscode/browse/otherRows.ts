@@ -3,8 +3,8 @@
  * such row.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hasGap } from '../../capabilities/sourceGaps';
-import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
+import { hasGap } from '#capabilities/sourceGaps';
+import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '#core/base/errors';
 import type { Connection } from '../shared/connections/connection';
 import type { Log } from '../shared/log';
 import type { ConnectionTree } from './connectionTree';

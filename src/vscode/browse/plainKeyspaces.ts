@@ -1,5 +1,5 @@
-import { DisposableOwner } from '../../core/base/disposable';
-import { hasCode } from '../../core/base/errors';
+import { DisposableOwner } from '#core/base/disposable';
+import { hasCode } from '#core/base/errors';
 import type { Connection, Connections } from '../shared/connections/connection';
 
 export interface PlainKeyspacesOptions {
@@ -47,7 +47,7 @@ export class PlainKeyspaces extends DisposableOwner {
     const wasFound = this.found.delete(id);
     try {
       await this.options.untilListed(id);
-      const { storesKubernetes } = await import('../../capabilities/knownRegistries');
+      const { storesKubernetes } = await import('#capabilities/knownRegistries');
       if ((await storesKubernetes(source.reader)) === false) {
         this.found.add(id);
       }

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { isRecord } from '../../core/base/collections';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { type CommandId, commands } from '../../manifest/commands';
-import { keyScheme, settings } from '../../manifest/ids';
+import { isRecord } from '#core/base/collections';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { type CommandId, commands } from '#manifest/commands';
+import { keyScheme, settings } from '#manifest/ids';
 import { handleForCaller, registerCommand } from '../shared/commandRegistry';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import { registerTabs } from '../shared/panels/registerTabs';

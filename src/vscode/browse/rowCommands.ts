@@ -2,10 +2,10 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { textFromBytes } from '../../core/base/bytes';
-import { keyText } from '../../core/keyspace/keyText';
-import { commands } from '../../manifest/commands';
-import { numberText } from '../../report/messageText';
+import { textFromBytes } from '#core/base/bytes';
+import { keyText } from '#core/keyspace/keyText';
+import { commands } from '#manifest/commands';
+import { numberText } from '#report/messageText';
 import { setStatusBarMessage, showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { focusedRows } from '../shared/targets/focusedRow';

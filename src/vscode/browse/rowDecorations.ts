@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import { DisposableOwner } from '../../core/base/disposable';
-import { durationText, keysText } from '../../report/messageText';
+import { DisposableOwner } from '#core/base/disposable';
+import { durationText, keysText } from '#report/messageText';
 import { problemTexts } from './describeProblems';
 import { exists, type GroupNode, type KeyNode, nodeId, type PrefixNode, type Problems, type RowMark } from './treeNode';
 

@@ -1,18 +1,12 @@
-import { compareBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
-import { nextKey, prefixRange } from '../../core/base/keyRange';
-import type { CallOptions } from '../../core/base/keyValue';
-import {
-  type Delimiters,
-  delimiterAtEnd,
-  delimitersFrom,
-  parentOf,
-  withoutDelimiter,
-} from '../../core/keyspace/delimiters';
-import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keyspaceReader';
-import { keyText } from '../../core/keyspace/keyText';
-import type { LevelChild, LevelCursor } from '../../core/keyspace/levelChild';
-import { type LevelPage, listLevel } from '../../core/keyspace/listLevel';
-import { type Span, sharedPrefixLength } from '../../core/keyspace/spans';
+import { compareBytes, equalBytes, startsWithBytes } from '#core/base/bytes';
+import { nextKey, prefixRange } from '#core/base/keyRange';
+import type { CallOptions } from '#core/base/keyValue';
+import { type Delimiters, delimiterAtEnd, delimitersFrom, parentOf, withoutDelimiter } from '#core/keyspace/delimiters';
+import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import type { LevelChild, LevelCursor } from '#core/keyspace/levelChild';
+import { type LevelPage, listLevel } from '#core/keyspace/listLevel';
+import { type Span, sharedPrefixLength } from '#core/keyspace/spans';
 import { compactDirectories } from './compactDirectories';
 
 export interface TopLevelOptions extends CallOptions {

@@ -4,14 +4,14 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { ObjectDetails } from '../../capabilities/keys/shared/objectDetails';
-import { compareBytes, equalBytes, hexFromBytes, startsWithBytes } from '../../core/base/bytes';
-import { firstNotBefore } from '../../core/base/collections';
-import type { EtcdscopeError } from '../../core/base/errors';
-import type { KeyRange } from '../../core/base/keyRange';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import type { LevelCursor } from '../../core/keyspace/levelChild';
-import type { LevelPage } from '../../core/keyspace/listLevel';
+import type { ObjectDetails } from '#capabilities/keys/shared/objectDetails';
+import { compareBytes, equalBytes, hexFromBytes, startsWithBytes } from '#core/base/bytes';
+import { firstNotBefore } from '#core/base/collections';
+import type { EtcdscopeError } from '#core/base/errors';
+import type { KeyRange } from '#core/base/keyRange';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { LevelCursor } from '#core/keyspace/levelChild';
+import type { LevelPage } from '#core/keyspace/listLevel';
 import type { ConnectionTarget } from '../shared/targets/keyTarget';
 
 export interface LoadedLevel {

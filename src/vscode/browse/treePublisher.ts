@@ -7,7 +7,7 @@
  * only after they are loaded. Its count can lag, which a decoration shows, as it does the problems below it.
  */
 
-import { keysText } from '../../report/messageText';
+import { keysText } from '#report/messageText';
 import { type GroupNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';
 
 /** A `TreeItem`. */

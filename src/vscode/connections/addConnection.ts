@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../core/base/collections';
-import { usesTls } from '../../sources/settings/endpointInput';
+import { presentItems } from '#core/base/collections';
+import { usesTls } from '#sources/settings/endpointInput';
 import { askWhere } from './askWhere';
 import { askCertificates, isComplete } from './certificatesForm';
 import { type ConnectionDraft, fieldsOf, suggestedName } from './connectionDraft';

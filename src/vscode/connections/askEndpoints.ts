@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { errorSentence } from '../../report/errors/errorSentences';
-import { shortened } from '../../report/messageText';
-import { SettingError } from '../../sources/etcdctl/givenSettings';
-import { parseEndpoint, type Scheme, schemeOf, splitEndpoints, usesTls } from '../../sources/settings/endpointInput';
-import { endpointProblemText } from '../../sources/settings/endpointProblemText';
-import type { Reach } from '../../sources/tunnels/nodeFinder';
+import { errorSentence } from '#report/errors/errorSentences';
+import { shortened } from '#report/messageText';
+import { SettingError } from '#sources/etcdctl/givenSettings';
+import { parseEndpoint, type Scheme, schemeOf, splitEndpoints, usesTls } from '#sources/settings/endpointInput';
+import { endpointProblemText } from '#sources/settings/endpointProblemText';
+import type { Reach } from '#sources/tunnels/nodeFinder';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import { type CommandCluster, isCommand, readCommand } from './foundClusters';
 import { askText } from './quickInputs';
@@ -139,7 +139,7 @@ function writtenSchemes(parts: readonly string[]): readonly string[] {
  * be sent unencrypted.
  */
 async function detectedScheme(parts: readonly string[]): Promise<Scheme | undefined> {
-  const { detectTls } = await import('../../core/etcd/detectTls');
+  const { detectTls } = await import('#core/etcd/detectTls');
   const answers = await Promise.all(
     parts.slice(0, maxProbed).map(part => detectTls(part, { timeoutMilliseconds: detectionTimeout })),
   );

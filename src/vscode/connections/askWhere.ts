@@ -2,18 +2,18 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { presentItems } from '../../core/base/collections';
-import { hasCode } from '../../core/base/errors';
-import { commands } from '../../manifest/commands';
-import { toSshField } from '../../report/connectionConfiguration';
-import { errorSentence } from '../../report/errors/errorSentences';
-import { shortened } from '../../report/messageText';
-import { listContexts, listEtcdPods, nameGrammar } from '../../sources/tunnels/kubectl';
-import { type FoundEtcd, findOnHost, type Reach } from '../../sources/tunnels/nodeFinder';
-import { type FoundPods, findInNamespace } from '../../sources/tunnels/podFinder';
-import { onFirstHost, splitHosts } from '../../sources/tunnels/severalHosts';
-import { configuredHosts, sshHostGrammar } from '../../sources/tunnels/ssh';
-import type { ProgramTools } from '../../sources/tunnels/tunnelPrograms';
+import { presentItems } from '#core/base/collections';
+import { hasCode } from '#core/base/errors';
+import { commands } from '#manifest/commands';
+import { toSshField } from '#report/connectionConfiguration';
+import { errorSentence } from '#report/errors/errorSentences';
+import { shortened } from '#report/messageText';
+import { listContexts, listEtcdPods, nameGrammar } from '#sources/tunnels/kubectl';
+import { type FoundEtcd, findOnHost, type Reach } from '#sources/tunnels/nodeFinder';
+import { type FoundPods, findInNamespace } from '#sources/tunnels/podFinder';
+import { onFirstHost, splitHosts } from '#sources/tunnels/severalHosts';
+import { configuredHosts, sshHostGrammar } from '#sources/tunnels/ssh';
+import type { ProgramTools } from '#sources/tunnels/tunnelPrograms';
 import {
   createQuickPick,
   showErrorMessage,

@@ -1,9 +1,9 @@
 import { dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { presentItems } from '../../core/base/collections';
-import { canAccess } from '../../core/base/regularFile';
-import { hasPrivateAuthority } from '../../sources/privateAuthority';
+import { presentItems } from '#core/base/collections';
+import { canAccess } from '#core/base/regularFile';
+import { hasPrivateAuthority } from '#sources/privateAuthority';
 import { separator } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { type ConnectionDraft, type TlsDraft, usualKeyFiles } from './connectionDraft';

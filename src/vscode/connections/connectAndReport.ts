@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { hasCode } from '../../core/base/errors';
-import { commands } from '../../manifest/commands';
-import { errorSentence, failureSentence } from '../../report/errors/errorSentences';
+import { hasCode } from '#core/base/errors';
+import { commands } from '#manifest/commands';
+import { errorSentence, failureSentence } from '#report/errors/errorSentences';
 import { type CommandButton, offerCommands, showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import type { ConnectionTarget } from '../shared/targets/keyTarget';

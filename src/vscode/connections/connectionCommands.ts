@@ -5,12 +5,12 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { isRecord } from '../../core/base/collections';
-import { commands } from '../../manifest/commands';
-import { extensionId, keyScheme, views } from '../../manifest/ids';
-import { isCluster } from '../../report/connectionConfiguration';
-import { quoted } from '../../report/keyInput';
-import { firstTexts } from '../../report/messageText';
+import { isRecord } from '#core/base/collections';
+import { commands } from '#manifest/commands';
+import { extensionId, keyScheme, views } from '#manifest/ids';
+import { isCluster } from '#report/connectionConfiguration';
+import { quoted } from '#report/keyInput';
+import { firstTexts } from '#report/messageText';
 import type { Connection, Connections } from '../shared/connections/connection';
 import { programTools } from '../shared/connections/remotePrompts';
 import { type ConnectionQuestion, connectionOfRow, pickConnection } from '../shared/dialogs/chooseConnection';

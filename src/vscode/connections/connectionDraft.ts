@@ -1,6 +1,6 @@
 import { basename, dirname, join } from 'node:path';
-import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
-import { usesTls } from '../../sources/settings/endpointInput';
+import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
+import { usesTls } from '#sources/settings/endpointInput';
 
 /** A connection before it is saved in the settings. */
 export type ConnectionDraft = Omit<ConnectionConfiguration, 'id' | 'file' | 'protectedBy' | 'protectionDoubt'>;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ConnectionColor, connectionColors } from '../../report/connectionConfiguration';
-import { numberText } from '../../report/messageText';
+import { type ConnectionColor, connectionColors } from '#report/connectionConfiguration';
+import { numberText } from '#report/messageText';
 import { askChoice, askText, askTrimmedText } from './quickInputs';
 import { type Answer, mapAnswer, type StepPlace } from './stepSequence';
 

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { presentItems } from '../../core/base/collections';
-import type { EncryptionPolicy } from '../../core/encryption/encryptionPolicy';
-import { placeOf } from '../../report/connectionConfiguration';
-import { usesTls } from '../../sources/settings/endpointInput';
-import type { ProgramTools } from '../../sources/tunnels/tunnelPrograms';
+import { presentItems } from '#core/base/collections';
+import type { EncryptionPolicy } from '#core/encryption/encryptionPolicy';
+import { placeOf } from '#report/connectionConfiguration';
+import { usesTls } from '#sources/settings/endpointInput';
+import type { ProgramTools } from '#sources/tunnels/tunnelPrograms';
 import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';
 import { askResources } from '../shared/atRest/askResources';
 import type { Connection } from '../shared/connections/connection';

@@ -1,13 +1,13 @@
 /** The steps of Test Connection. Each requires the previous one, so an error shows which steps have succeeded. */
 
 import * as l10n from '@vscode/l10n';
-import type { EtcdscopeError } from '../../core/base/errors';
-import { isUnencrypted } from '../../core/base/localAddresses';
-import { sshHosts } from '../../report/connectionConfiguration';
-import { errorSummary } from '../../report/errors/errorSentences';
-import { shortened } from '../../report/messageText';
-import { usesTls } from '../../sources/settings/endpointInput';
-import type { Reach } from '../../sources/tunnels/nodeFinder';
+import type { EtcdscopeError } from '#core/base/errors';
+import { isUnencrypted } from '#core/base/localAddresses';
+import { sshHosts } from '#report/connectionConfiguration';
+import { errorSummary } from '#report/errors/errorSentences';
+import { shortened } from '#report/messageText';
+import { usesTls } from '#sources/settings/endpointInput';
+import type { Reach } from '#sources/tunnels/nodeFinder';
 
 type Step = 'program' | 'signIn' | 'network' | 'tls' | 'names' | 'user' | 'read';
 

@@ -1,9 +1,9 @@
 /** The commands that give a connection the keys to its encrypted values. */
 
 import * as l10n from '@vscode/l10n';
-import { type KeyFile, readKeyFile } from '../../capabilities/encryption/shared/readConfiguration';
-import { isRecord } from '../../core/base/collections';
-import type { KmsProvider } from '../../core/encryption/encryptionConfiguration';
+import { type KeyFile, readKeyFile } from '#capabilities/encryption/shared/readConfiguration';
+import { isRecord } from '#core/base/collections';
+import type { KmsProvider } from '#core/encryption/encryptionConfiguration';
 import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';
 import type { Connection } from '../shared/connections/connection';
 import type { SnapshotKeys } from '../shared/connections/snapshot/snapshotList';

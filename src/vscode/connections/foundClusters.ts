@@ -1,7 +1,7 @@
 import { isAbsolute, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { canAccess } from '../../core/base/regularFile';
-import { describeUnused, readEndpoints, readLogin } from '../../sources/etcdctl/givenCluster';
+import { canAccess } from '#core/base/regularFile';
+import { describeUnused, readEndpoints, readLogin } from '#sources/etcdctl/givenCluster';
 import {
   collectSettings,
   type Flags,
@@ -10,10 +10,10 @@ import {
   reviewSettings,
   SettingError,
   type Variables,
-} from '../../sources/etcdctl/givenSettings';
-import { flagName, type SettingName, settingNames, settingRules } from '../../sources/etcdctl/settingTable';
-import { usesTls } from '../../sources/settings/endpointInput';
-import { etcdOfApiServer } from '../../sources/tunnels/nodeFinder';
+} from '#sources/etcdctl/givenSettings';
+import { flagName, type SettingName, settingNames, settingRules } from '#sources/etcdctl/settingTable';
+import { usesTls } from '#sources/settings/endpointInput';
+import { etcdOfApiServer } from '#sources/tunnels/nodeFinder';
 import type { ConnectionDraft } from './connectionDraft';
 
 /** A cluster for which this machine has the addresses and certificates. */

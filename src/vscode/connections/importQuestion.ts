@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { ChangeQuestion } from '../../capabilities/clusterChange';
-import { firstNames, firstTexts, nameText, numberText, quotedText, shortened } from '../../report/messageText';
-import type { ConnectionImport, SharedConnection } from '../../sources/settings/connectionsFile';
+import type { ChangeQuestion } from '#capabilities/clusterChange';
+import { firstNames, firstTexts, nameText, numberText, quotedText, shortened } from '#report/messageText';
+import type { ConnectionImport, SharedConnection } from '#sources/settings/connectionsFile';
 
 /**
  * Fields that use no files or programs of this machine. The question points out every other field, including any that a

@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import type { KmsProvider } from '../../core/encryption/encryptionConfiguration';
-import { shortened } from '../../report/messageText';
+import type { KmsProvider } from '#core/encryption/encryptionConfiguration';
+import { shortened } from '#report/messageText';
 import { askChoice, askText, iconChoice } from './quickInputs';
 import { acceptedValue } from './stepSequence';
 

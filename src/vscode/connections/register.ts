@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import type { Disposable } from '../../core/base/disposable';
-import { commands } from '../../manifest/commands';
+import type { Disposable } from '#core/base/disposable';
+import { commands } from '#manifest/commands';
 import { registerCommand, registerCommands } from '../shared/commandRegistry';
 import type { ConnectionFeatureServices } from './connectionServices';
 

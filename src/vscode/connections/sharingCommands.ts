@@ -2,12 +2,12 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { isRecord, presentItems } from '../../core/base/collections';
-import { readTextFile } from '../../core/base/textFile';
-import { views } from '../../manifest/ids';
-import { isCluster } from '../../report/connectionConfiguration';
-import { numberText, shortened } from '../../report/messageText';
-import { connectionsFileText, maxImported, planImport } from '../../sources/settings/connectionsFile';
+import { isRecord, presentItems } from '#core/base/collections';
+import { readTextFile } from '#core/base/textFile';
+import { views } from '#manifest/ids';
+import { isCluster } from '#report/connectionConfiguration';
+import { numberText, shortened } from '#report/messageText';
+import { connectionsFileText, maxImported, planImport } from '#sources/settings/connectionsFile';
 import { showInformationMessage, showInputBox, showQuickPick, showWarningMessage } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { saveText } from '../shared/dialogs/saveText';

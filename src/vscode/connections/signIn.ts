@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { shortened } from '../../report/messageText';
+import { shortened } from '#report/messageText';
 import { showInputBox } from '../shared/dialogs/dialogs';
 import { isConnectionTarget } from '../shared/targets/keyTarget';
 import { connectAndReport } from './connectAndReport';

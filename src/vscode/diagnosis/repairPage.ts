@@ -6,10 +6,10 @@ import {
   type RepairInput,
   type RepairProgress,
   repairCapability,
-} from '../../capabilities/diagnosis';
-import { flag, list, optional, record, text } from '../../core/base/shape';
-import { shortened } from '../../report/messageText';
-import { openNodes } from '../../sources/nodes/openNodes';
+} from '#capabilities/diagnosis/index';
+import { flag, list, optional, record, text } from '#core/base/shape';
+import { shortened } from '#report/messageText';
+import { openNodes } from '#sources/nodes/openNodes';
 import { programTools } from '../shared/connections/remotePrompts';
 import { showInputBox } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';

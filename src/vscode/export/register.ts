@@ -1,4 +1,4 @@
-import type { Disposable } from '../../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 import { registerCommands } from '../shared/commandRegistry';
 import type { Services } from '../shared/services';
 

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Urgency } from '../../capabilities/health/shared/clusterSummary';
-import { presentItems } from '../../core/base/collections';
-import { shortened } from '../../report/messageText';
+import type { Urgency } from '#capabilities/health/shared/clusterSummary';
+import { presentItems } from '#core/base/collections';
+import { shortened } from '#report/messageText';
 import type { ClusterStatus, RankedCluster } from '../shared/connections/clusterStatus';
 import { acceptedItem, createQuickPick, separator } from '../shared/dialogs/dialogs';
 

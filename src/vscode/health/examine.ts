@@ -1,9 +1,9 @@
-import { type HealthOutcome, healthCapability, storesKubernetes } from '../../capabilities/health';
-import { type Host, runCapability } from '../../capabilities/runCapability';
-import type { ClusterSource } from '../../capabilities/source';
-import { isOutage } from '../../core/base/errors';
-import type { HealthReport } from '../../core/health/healthReport';
-import type { ThresholdChanges } from '../../core/health/thresholds';
+import { type HealthOutcome, healthCapability, storesKubernetes } from '#capabilities/health/index';
+import { type Host, runCapability } from '#capabilities/runCapability';
+import type { ClusterSource } from '#capabilities/source';
+import { isOutage } from '#core/base/errors';
+import type { HealthReport } from '#core/health/healthReport';
+import type { ThresholdChanges } from '#core/health/thresholds';
 import { connectedServer } from '../shared/connections/connectedSource';
 import type { Connections } from '../shared/connections/connection';
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { listFormats } from '../../capabilities/answer';
+import { listFormats } from '#capabilities/answer';
 import {
   type ClusterKnowledge,
   checkViews,
@@ -13,13 +13,13 @@ import {
   parseThresholds,
   recountedAudit,
   type Wording,
-} from '../../capabilities/health';
-import { DisposableOwner } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/emitter';
-import { hasCode, isOutage } from '../../core/base/errors';
-import type { HealthReport } from '../../core/health/healthReport';
-import { placeOf } from '../../report/connectionConfiguration';
-import { shortened } from '../../report/messageText';
+} from '#capabilities/health/index';
+import { DisposableOwner } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { hasCode, isOutage } from '#core/base/errors';
+import type { HealthReport } from '#core/health/healthReport';
+import { placeOf } from '#report/connectionConfiguration';
+import { shortened } from '#report/messageText';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';
 import { type Connection, isLive } from '../shared/connections/connection';
 import { Poller } from '../shared/connections/poller';

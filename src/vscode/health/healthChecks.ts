@@ -1,7 +1,7 @@
-import type { HealthOutcome } from '../../capabilities/health';
-import type { Disposable } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/emitter';
-import { throwIfAborted } from '../../core/base/errors';
+import type { HealthOutcome } from '#capabilities/health/index';
+import type { Disposable } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { throwIfAborted } from '#core/base/errors';
 
 /** With `members`, the facts about keys are those of the check before. */
 export type CheckScope = 'all' | 'members';

@@ -6,12 +6,12 @@ import {
   takenAtOf,
   verdictWord,
   type Wording,
-} from '../../capabilities/health';
-import type { EtcdscopeError } from '../../core/base/errors';
-import type { CheckStatus } from '../../core/health/checkResult';
-import { commands } from '../../manifest/commands';
-import { problemText } from '../../report/errors/problemText';
-import { numberText } from '../../report/messageText';
+} from '#capabilities/health/index';
+import type { EtcdscopeError } from '#core/base/errors';
+import type { CheckStatus } from '#core/health/checkResult';
+import { commands } from '#manifest/commands';
+import { problemText } from '#report/errors/problemText';
+import { numberText } from '#report/messageText';
 import type { ClusterVerdict } from '../shared/connections/clusterStatus';
 
 const icons: Readonly<Record<CheckStatus, string>> = {

@@ -1,7 +1,7 @@
-import type { HealthOutcome } from '../../capabilities/health';
-import type { CheckStatus } from '../../core/health/checkResult';
-import { alwaysThreatensService, isAboutExposure } from '../../core/health/checkTraits';
-import type { CheckId } from '../../core/health/healthReport';
+import type { HealthOutcome } from '#capabilities/health/index';
+import type { CheckStatus } from '#core/health/checkResult';
+import { alwaysThreatensService, isAboutExposure } from '#core/health/checkTraits';
+import type { CheckId } from '#core/health/healthReport';
 
 type Statuses = ReadonlyMap<CheckId, CheckStatus>;
 

@@ -7,15 +7,15 @@ import {
   verdictReason,
   verdictWord,
   type Wording,
-} from '../../capabilities/health';
-import { presentItems } from '../../core/base/collections';
-import { isAboutExposure } from '../../core/health/checkTraits';
-import type { CheckId } from '../../core/health/healthReport';
-import { defaultThresholds } from '../../core/health/thresholds';
-import { commands } from '../../manifest/commands';
-import { settings } from '../../manifest/ids';
-import { problemText } from '../../report/errors/problemText';
-import { numberText, shortened } from '../../report/messageText';
+} from '#capabilities/health/index';
+import { presentItems } from '#core/base/collections';
+import { isAboutExposure } from '#core/health/checkTraits';
+import type { CheckId } from '#core/health/healthReport';
+import { defaultThresholds } from '#core/health/thresholds';
+import { commands } from '#manifest/commands';
+import { settings } from '#manifest/ids';
+import { problemText } from '#report/errors/problemText';
+import { numberText, shortened } from '#report/messageText';
 import { offerCommands, showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 
 const place = `${settings.section}.${settings.healthThresholds}`;

@@ -1,4 +1,4 @@
-import type { OutdatedReason } from '../../capabilities/health';
+import type { OutdatedReason } from '#capabilities/health/index';
 import { type Connections, isLive } from '../shared/connections/connection';
 import type { HealthChecks } from './healthChecks';
 

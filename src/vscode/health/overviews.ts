@@ -6,15 +6,15 @@ import {
   isHealthOvertaken,
   type OverviewButton,
   overviewView,
-} from '../../capabilities/health';
-import { isRecord } from '../../core/base/collections';
-import { type Disposable, DisposableOwner } from '../../core/base/disposable';
-import { commands } from '../../manifest/commands';
-import { about } from '../../report/buttons';
-import { isCluster, sourceKind } from '../../report/connectionConfiguration';
-import { failureSentence } from '../../report/errors/errorSentences';
-import type { ReportView } from '../../report/reportView';
-import { sentencesOf } from '../../report/sentences';
+} from '#capabilities/health/index';
+import { isRecord } from '#core/base/collections';
+import { type Disposable, DisposableOwner } from '#core/base/disposable';
+import { commands } from '#manifest/commands';
+import { about } from '#report/buttons';
+import { isCluster, sourceKind } from '#report/connectionConfiguration';
+import { failureSentence } from '#report/errors/errorSentences';
+import type { ReportView } from '#report/reportView';
+import { sentencesOf } from '#report/sentences';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';
 import { type Connection, isKine } from '../shared/connections/connection';
 import { FollowedConnections } from '../shared/connections/followedConnections';

@@ -1,5 +1,5 @@
-import type { Disposable } from '../../core/base/disposable';
-import type { CheckStatus } from '../../core/health/checkResult';
+import type { Disposable } from '#core/base/disposable';
+import type { CheckStatus } from '#core/health/checkResult';
 import type { Connections } from '../shared/connections/connection';
 
 /**

@@ -1,5 +1,5 @@
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { settings } from '../../manifest/ids';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { settings } from '#manifest/ids';
 import { registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
 import { healthIntervalMinutes, onDidChangeSettings } from '../shared/settings';

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { changedFields, type RevisionRow, type SourcedRevision } from '../../capabilities/history';
-import { lineOfChange } from '../../core/kubernetes/fieldLines';
-import { readNodesInThread } from '../../core/kubernetes/textThread';
-import { commands } from '../../manifest/commands';
-import { lastSegment } from '../../report/keyInput';
-import { numberText } from '../../report/messageText';
+import { changedFields, type RevisionRow, type SourcedRevision } from '#capabilities/history/index';
+import { lineOfChange } from '#core/kubernetes/fieldLines';
+import { readNodesInThread } from '#core/kubernetes/textThread';
+import { commands } from '#manifest/commands';
+import { lastSegment } from '#report/keyInput';
+import { numberText } from '#report/messageText';
 import { askRevision } from '../shared/dialogs/askRevision';
 import { chooseConnection, pickConnection } from '../shared/dialogs/chooseConnection';
 import { showInformationMessage } from '../shared/dialogs/dialogs';

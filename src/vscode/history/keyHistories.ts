@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Answer } from '../../capabilities/answer';
-import { errorAbout } from '../../capabilities/errorAbout';
+import type { Answer } from '#capabilities/answer';
+import { errorAbout } from '#capabilities/errorAbout';
 import {
   type History,
   type HistoryButton,
@@ -10,18 +10,18 @@ import {
   historyCapability,
   type RevisionDetails,
   type RevisionRow,
-} from '../../capabilities/history';
-import { type Host, runCapability } from '../../capabilities/runCapability';
-import { DisposableOwner } from '../../core/base/disposable';
-import { hasCode } from '../../core/base/errors';
-import { readKey, readKeyAtRevision } from '../../core/keyspace/readKey';
-import { isInRange } from '../../core/keyspace/spans';
-import { commands } from '../../manifest/commands';
-import { about } from '../../report/buttons';
-import { errorSentence } from '../../report/errors/errorSentences';
-import { shortenedKey } from '../../report/keyInput';
-import { numberText } from '../../report/messageText';
-import type { ReportView } from '../../report/reportView';
+} from '#capabilities/history/index';
+import { type Host, runCapability } from '#capabilities/runCapability';
+import { DisposableOwner } from '#core/base/disposable';
+import { hasCode } from '#core/base/errors';
+import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
+import { isInRange } from '#core/keyspace/spans';
+import { commands } from '#manifest/commands';
+import { about } from '#report/buttons';
+import { errorSentence } from '#report/errors/errorSentences';
+import { shortenedKey } from '#report/keyInput';
+import { numberText } from '#report/messageText';
+import type { ReportView } from '#report/reportView';
 import { connectedSource, otherFiles } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { showInformationMessage } from '../shared/dialogs/dialogs';

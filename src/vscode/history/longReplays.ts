@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { Disposable } from '../../core/base/disposable';
-import { commands } from '../../manifest/commands';
-import { longReplaySentence } from '../../report/longReplaySentence';
+import type { Disposable } from '#core/base/disposable';
+import { commands } from '#manifest/commands';
+import { longReplaySentence } from '#report/longReplaySentence';
 import { forEachStore } from '../shared/connections/forEachStore';
 import { offerCommands, showWarningMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';

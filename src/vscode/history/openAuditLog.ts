@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { shortened } from '../../report/messageText';
-import { openAuditLog as auditLogIn } from '../../sources/diagnostics';
+import { shortened } from '#report/messageText';
+import { openAuditLog as auditLogIn } from '#sources/diagnostics/index';
 import { setAuditLogs } from '../shared/connections/auditLogSettings';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';

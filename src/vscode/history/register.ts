@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Disposable } from '../../core/base/disposable';
-import { commands } from '../../manifest/commands';
-import { keyScheme } from '../../manifest/ids';
-import { numberText } from '../../report/messageText';
+import type { Disposable } from '#core/base/disposable';
+import { commands } from '#manifest/commands';
+import { keyScheme } from '#manifest/ids';
+import { numberText } from '#report/messageText';
 import { onFirstUse, registerCommand } from '../shared/commandRegistry';
 import { registerReport, registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { emptyBytes, equalBytes } from '../../core/base/bytes';
-import { commonDirectory, type Delimiters, delimitersFrom, withDelimiterLike } from '../../core/keyspace/delimiters';
-import { keyText } from '../../core/keyspace/keyText';
-import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
-import { numberText, shortened } from '../../report/messageText';
+import { emptyBytes, equalBytes } from '#core/base/bytes';
+import { commonDirectory, type Delimiters, delimitersFrom, withDelimiterLike } from '#core/keyspace/delimiters';
+import { keyText } from '#core/keyspace/keyText';
+import { prefixFromInput, prefixProblem, quoted } from '#report/keyInput';
+import { numberText, shortened } from '#report/messageText';
 import type { Connection } from '../shared/connections/connection';
 import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
 import { showInputBox } from '../shared/dialogs/dialogs';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { errorAbout } from '../../capabilities/errorAbout';
-import { readKey } from '../../core/keyspace/readKey';
-import { quoted } from '../../report/keyInput';
+import { errorAbout } from '#capabilities/errorAbout';
+import { readKey } from '#core/keyspace/readKey';
+import { quoted } from '#report/keyInput';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { askAndDelete } from '../shared/writes/askAndDelete';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { errorAbout } from '../../capabilities/errorAbout';
-import { prefixDeletion } from '../../capabilities/keys/shared/deletionChanges';
-import { throwUnless } from '../../core/base/errors';
-import { prefixRange } from '../../core/base/keyRange';
-import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import { errorAbout } from '#capabilities/errorAbout';
+import { prefixDeletion } from '#capabilities/keys/shared/deletionChanges';
+import { throwUnless } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import { prefixFromInput, prefixProblem, quoted } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import { chooseWritableConnection } from '../shared/dialogs/chooseConnection';
 import { showInputBox, showWarningMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';

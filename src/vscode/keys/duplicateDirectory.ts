@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { ChangedCopies } from '../../capabilities/keys/shared/keyMoves';
-import { skippedSentences } from '../../capabilities/search/shared/skippedValues';
-import { concatBytes } from '../../core/base/bytes';
-import { keyText } from '../../core/keyspace/keyText';
-import type { MoveRequest } from '../../core/writes/changeJournal';
+import type { ChangedCopies } from '#capabilities/keys/shared/keyMoves';
+import { skippedSentences } from '#capabilities/search/shared/skippedValues';
+import { concatBytes } from '#core/base/bytes';
+import { keyText } from '#core/keyspace/keyText';
+import type { MoveRequest } from '#core/writes/changeJournal';
 import { readableReader } from '../shared/connections/connectedSource';
 import { showInformationMessage, showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { createReplacer, planReplacements, reviewedCopies } from '../shared/replacements/planReplacements';

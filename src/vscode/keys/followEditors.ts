@@ -1,9 +1,9 @@
 /** Lets the editors of keys follow their new names. VS Code does so only for files that it renames itself. */
 import * as vscode from 'vscode';
-import { concatBytes, startsWithBytes } from '../../core/base/bytes';
-import type { MoveRequest } from '../../core/writes/changeJournal';
-import { commands } from '../../manifest/commands';
-import { keyScheme } from '../../manifest/ids';
+import { concatBytes, startsWithBytes } from '#core/base/bytes';
+import type { MoveRequest } from '#core/writes/changeJournal';
+import { commands } from '#manifest/commands';
+import { keyScheme } from '#manifest/ids';
 import { targetFromUri } from '../shared/targets/keyUri';
 
 interface KeyEditor {

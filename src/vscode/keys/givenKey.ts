@@ -1,11 +1,11 @@
 /** The key that a command was called for. */
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../core/base/errors';
-import type { KeyValue } from '../../core/base/keyValue';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { readKey } from '../../core/keyspace/readKey';
-import { quoted } from '../../report/keyInput';
-import { numberText } from '../../report/messageText';
+import { EtcdscopeError } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { readKey } from '#core/keyspace/readKey';
+import { quoted } from '#report/keyInput';
+import { numberText } from '#report/messageText';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import { givenTarget } from '../shared/targets/commandTarget';
 import type { KeyTarget } from '../shared/targets/keyTarget';

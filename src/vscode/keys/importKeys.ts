@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { exportedKeys, importTexts } from '../../capabilities/keys';
-import { emptyBytes } from '../../core/base/bytes';
-import { prefixRange } from '../../core/base/keyRange';
+import { exportedKeys, importTexts } from '#capabilities/keys/index';
+import { emptyBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { chooseWritableConnection, connectionOfRow } from '../shared/dialogs/chooseConnection';
 import { showFileDialog } from '../shared/dialogs/fileDialog';

@@ -1,18 +1,18 @@
 import * as l10n from '@vscode/l10n';
-import { interruptedProgress } from '../../capabilities/keys';
-import { hexFromBytes } from '../../core/base/bytes';
-import { presentItems } from '../../core/base/collections';
-import type { Note } from '../../core/base/workNotes';
-import type { EtcdReader } from '../../core/etcd/etcdReader';
-import { keyText } from '../../core/keyspace/keyText';
+import { interruptedProgress } from '#capabilities/keys/index';
+import { hexFromBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import type { Note } from '#core/base/workNotes';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { keyText } from '#core/keyspace/keyText';
 import {
   type InterruptedChange,
   interruptedChanges,
   type JournaledChange,
   writtenKeys,
-} from '../../core/writes/changeJournal';
-import { firstTexts, keysText, shortened, textLanguage } from '../../report/messageText';
-import { dateTimeText } from '../../report/timeText';
+} from '#core/writes/changeJournal';
+import { firstTexts, keysText, shortened, textLanguage } from '#report/messageText';
+import { dateTimeText } from '#report/timeText';
 import { showError } from '../shared/commandRegistry';
 import { liveStore } from '../shared/connections/connectedSource';
 import { showWarningMessage } from '../shared/dialogs/dialogs';

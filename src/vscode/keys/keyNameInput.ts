@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { keyFromInput, prefixProblem } from '../../report/keyInput';
+import { keyFromInput, prefixProblem } from '#report/keyInput';
 import { canWriteKey, readWritePermissions } from '../shared/connections/writePermissions';
 import type { Services } from '../shared/services';
 

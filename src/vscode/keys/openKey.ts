@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { isRecord } from '../../core/base/collections';
-import { EtcdscopeError } from '../../core/base/errors';
+import { isRecord } from '#core/base/collections';
+import { EtcdscopeError } from '#core/base/errors';
 import type { Services } from '../shared/services';
 import { titleOfDocument } from '../shared/targets/documentTitle';
 import { isKeyTarget } from '../shared/targets/keyTarget';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { isOutage } from '../../core/base/errors';
-import { hasRoute } from '../../report/errors/knownConnections';
-import { shortened } from '../../report/messageText';
+import { isOutage } from '#core/base/errors';
+import { hasRoute } from '#report/errors/knownConnections';
+import { shortened } from '#report/messageText';
 import { showError } from '../shared/commandRegistry';
 import { showErrorMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';

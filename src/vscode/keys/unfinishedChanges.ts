@@ -1,6 +1,6 @@
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { findLeftPaths } from '../../core/base/ownFolders';
-import { sharedFolder } from '../../core/base/workNotes';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { findLeftPaths } from '#core/base/ownFolders';
+import { sharedFolder } from '#core/base/workNotes';
 import type { Connection } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
 import { followLostWrites } from '../shared/writes/settleWrites';

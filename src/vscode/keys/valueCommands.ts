@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../capabilities/errorAbout';
+import { errorAbout } from '#capabilities/errorAbout';
 import {
   binaryValueChange,
   changedKeyText,
@@ -9,14 +9,14 @@ import {
   replacedValueText,
   type ValueFile,
   valueFileQuestion,
-} from '../../capabilities/keys';
-import type { ChangedCluster } from '../../capabilities/keys/shared/changedCluster';
-import { maxValueFileBytes } from '../../capabilities/keys/shared/changedCluster';
-import { mayBeProduction } from '../../capabilities/protection';
-import { equalBytes, textFromBytes } from '../../core/base/bytes';
-import type { KeyValue } from '../../core/base/keyValue';
-import { keyText } from '../../core/keyspace/keyText';
-import { shortened } from '../../report/messageText';
+} from '#capabilities/keys/index';
+import type { ChangedCluster } from '#capabilities/keys/shared/changedCluster';
+import { maxValueFileBytes } from '#capabilities/keys/shared/changedCluster';
+import { mayBeProduction } from '#capabilities/protection';
+import { equalBytes, textFromBytes } from '#core/base/bytes';
+import type { KeyValue } from '#core/base/keyValue';
+import { keyText } from '#core/keyspace/keyText';
+import { shortened } from '#report/messageText';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';

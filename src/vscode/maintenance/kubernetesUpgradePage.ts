@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { kubernetesUpgradeCapability, nodeRelease } from '../../capabilities/maintenance';
-import { findRegistries } from '../../core/health/findRegistries';
-import { knownReleases, minorRelease } from '../../core/inspection/kubernetesReleases';
-import { shortened } from '../../report/messageText';
+import { kubernetesUpgradeCapability, nodeRelease } from '#capabilities/maintenance/index';
+import { findRegistries } from '#core/health/findRegistries';
+import { knownReleases, minorRelease } from '#core/inspection/kubernetesReleases';
+import { shortened } from '#report/messageText';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 import { capabilityPage } from '../shared/panels/capabilityPage';
 import type { Services } from '../shared/services';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { leftoversCapability } from '../../capabilities/maintenance';
-import { commands } from '../../manifest/commands';
+import { leftoversCapability } from '#capabilities/maintenance/index';
+import { commands } from '#manifest/commands';
 import { capabilityPage } from '../shared/panels/capabilityPage';
 import type { Services } from '../shared/services';
 import { pickObject } from './pickObject';

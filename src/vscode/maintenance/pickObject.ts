@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { commands } from '../../manifest/commands';
-import { about } from '../../report/buttons';
-import type { ObjectsButton } from '../../report/foundObjects';
-import { shownKey } from '../../report/keyInput';
-import { numberText, shortened } from '../../report/messageText';
+import { commands } from '#manifest/commands';
+import { about } from '#report/buttons';
+import type { ObjectsButton } from '#report/foundObjects';
+import { shownKey } from '#report/keyInput';
+import { numberText, shortened } from '#report/messageText';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 
 /** Lets the user choose one of the objects of a finding, and opens it or its history. */

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import type { Disposable } from '../../core/base/disposable';
-import type { MemberChange } from '../../core/operations/plan';
+import type { Disposable } from '#core/base/disposable';
+import type { MemberChange } from '#core/operations/plan';
 import { registerCommands } from '../shared/commandRegistry';
 import { registerReport, registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';

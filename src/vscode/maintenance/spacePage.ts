@@ -1,12 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import { type EarlierAnalysis, minInterval, type SpaceAnalysis, spaceCapability } from '../../capabilities/maintenance';
-import type { SpaceArea } from '../../core/inspection/spaceTotals';
-import { type CommandId, commands } from '../../manifest/commands';
-import { about } from '../../report/buttons';
-import { shownKey } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import {
+  type EarlierAnalysis,
+  minInterval,
+  type SpaceAnalysis,
+  spaceCapability,
+} from '#capabilities/maintenance/index';
+import type { SpaceArea } from '#core/inspection/spaceTotals';
+import { type CommandId, commands } from '#manifest/commands';
+import { about } from '#report/buttons';
+import { shownKey } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import { isLive, isReadOnly } from '../shared/connections/connection';
 import { pickConnection } from '../shared/dialogs/chooseConnection';
 import { showQuickPick } from '../shared/dialogs/dialogs';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { isRecord } from '../../core/base/collections';
+import { isRecord } from '#core/base/collections';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { findAndOpen } from '../shared/keyPicker/findAndOpen';
 import type { Services } from '../shared/services';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { hasCode } from '../../core/base/errors';
-import { type CommandId, type CommandName, commands } from '../../manifest/commands';
-import { type ContextKey, extensionId } from '../../manifest/ids';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { hasCode } from '#core/base/errors';
+import { type CommandId, type CommandName, commands } from '#manifest/commands';
+import { type ContextKey, extensionId } from '#manifest/ids';
 import { offerCommands, showErrorMessage, showWarningMessage } from './dialogs/dialogs';
 import { withoutLinks } from './dialogs/inertText';
 import type { Services } from './services';
@@ -104,7 +104,7 @@ export function setContext(key: ContextKey, value: boolean | readonly string[]):
 
 /** Shows an error as one sentence, with a button that opens the log. Resolves as soon as the message is shown. */
 export async function showError(services: Pick<Services, 'connections'>, error: unknown): Promise<void> {
-  const { errorSentence } = await import('../../report/errors/errorSentences');
+  const { errorSentence } = await import('#report/errors/errorSentences');
   // Its message is one of ours, or of VS Code.
   const sentence =
     error instanceof vscode.FileSystemError

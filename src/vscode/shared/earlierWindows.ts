@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { shortened } from '../../report/messageText';
-import { removeLeftovers } from '../../sources/files/temporaryFolder';
+import { shortened } from '#report/messageText';
+import { removeLeftovers } from '#sources/files/temporaryFolder';
 import { showWarningMessage } from './dialogs/dialogs';
 import { writeLauncher } from './launcher';
 import type { Log } from './log';

@@ -6,8 +6,8 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { replacePrivateFile } from '../../core/base/partialFiles';
-import { readRegularFile } from '../../core/base/regularFile';
+import { replacePrivateFile } from '#core/base/partialFiles';
+import { readRegularFile } from '#core/base/regularFile';
 
 const maxBytes = 64 * 1024;
 

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { DisposableOwner } from '../../core/base/disposable';
-import { describeError } from '../../core/base/errors';
+import { DisposableOwner } from '#core/base/disposable';
+import { describeError } from '#core/base/errors';
 
 /**
  * The output channel. It accepts keys, sizes, revisions, durations and error codes. Values, passwords and tokens are

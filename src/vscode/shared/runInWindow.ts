@@ -1,12 +1,12 @@
 /** The host of VS Code for `runCapability`. */
 
 import * as l10n from '@vscode/l10n';
-import type { Answer } from '../../capabilities/answer';
-import type { Capability, Sources } from '../../capabilities/capability';
-import type { AtRest } from '../../capabilities/encryption/shared/atRestValues';
-import { type Host, type Opened, runCapability } from '../../capabilities/runCapability';
-import type { Button } from '../../report/buttons';
-import { shortened } from '../../report/messageText';
+import type { Answer } from '#capabilities/answer';
+import type { Capability, Sources } from '#capabilities/capability';
+import type { AtRest } from '#capabilities/encryption/shared/atRestValues';
+import { type Host, type Opened, runCapability } from '#capabilities/runCapability';
+import type { Button } from '#report/buttons';
+import { shortened } from '#report/messageText';
 import { findAuditLog } from './connections/auditLogSettings';
 import { connectedSource } from './connections/connectedSource';
 import { showInputBox, withCancellableProgress } from './dialogs/dialogs';
@@ -52,7 +52,7 @@ export function createWindowHost(
     openAtRest: async () => atRest,
     findAuditLog: ({ configuration }) => findAuditLog(configuration.id, signal),
     // Most health checks run in the background, where a question of ssh would come as a surprise.
-    openBackups: async () => (await import('../../sources/backups')).openBackupAccess({ isUnattended: true }),
+    openBackups: async () => (await import('#sources/backups/index')).openBackupAccess({ isUnattended: true }),
     readPipe: async () => undefined,
     askNewPassword,
     createConcealer: () => undefined,

@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import type { AtRestValues } from '../../capabilities/encryption/shared/atRestValues';
+import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
 import type { PlaintextSecrets } from './atRest/plaintextSecrets';
 import type { ClusterStatus } from './connections/clusterStatus';
 import type { Connections } from './connections/connection';

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import { type JournalEntry, journalEntries, maxEntries, maxSentence } from '../../capabilities/history/shared/journal';
-import { conditionSentences } from '../../capabilities/history/shared/journalSentences';
-import { presentItems } from '../../core/base/collections';
-import { DisposableOwner } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/emitter';
-import type { ClusterCondition } from '../../core/health/quorum';
-import { errorSummary } from '../../report/errors/errorSentences';
+import { type JournalEntry, journalEntries, maxEntries, maxSentence } from '#capabilities/history/shared/journal';
+import { conditionSentences } from '#capabilities/history/shared/journalSentences';
+import { presentItems } from '#core/base/collections';
+import { DisposableOwner } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import type { ClusterCondition } from '#core/health/quorum';
+import { errorSummary } from '#report/errors/errorSentences';
 import type { Connection, Connections } from './connections/connection';
 import { wasAddressEdited } from './connections/connection';
 

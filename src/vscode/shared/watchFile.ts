@@ -1,6 +1,6 @@
 import { watchFile as pollFile, type Stats, unwatchFile } from 'node:fs';
-import type { Disposable } from '../../core/base/disposable';
-import { fullPath } from '../../core/base/regularFile';
+import type { Disposable } from '#core/base/disposable';
+import { fullPath } from '#core/base/regularFile';
 
 /** Milliseconds between two checks. A window follows only a few files. */
 const interval = 500;

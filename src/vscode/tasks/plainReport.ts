@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { type CapabilityName, capabilities } from '../../capabilities';
-import type { Capability } from '../../capabilities/capability';
+import type { Capability } from '#capabilities/capability';
+import { type CapabilityName, capabilities } from '#capabilities/index';
 import { capabilityPage } from '../shared/panels/capabilityPage';
 import type { Services } from '../shared/services';
 

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { Disposable } from '../../core/base/disposable';
-import { type CommandName, commands } from '../../manifest/commands';
-import { twinSuffix } from '../../manifest/ids';
+import type { Disposable } from '#core/base/disposable';
+import { type CommandName, commands } from '#manifest/commands';
+import { twinSuffix } from '#manifest/ids';
 import { registerCommand } from '../shared/commandRegistry';
 import { registerReport } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { CapabilityName } from '../../capabilities';
-import { commandList } from '../../manifest/commandList';
-import { commands } from '../../manifest/commands';
-import type { CommandEntry } from '../../manifest/menuPlaces';
+import type { CapabilityName } from '#capabilities/index';
+import { commandList } from '#manifest/commandList';
+import { commands } from '#manifest/commands';
+import type { CommandEntry } from '#manifest/menuPlaces';
 
 /** A command of package.json as VS Code returns it. A translated title comes with its original. */
 export interface DeclaredCommand {

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { keyScheme, settings } from '../../manifest/ids';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { keyScheme, settings } from '#manifest/ids';
 import { onDidChangeSettings } from '../shared/settings';
 import { pendingKeys } from '../shared/values/pendingKeys';
 import { type Blame, createBlame } from './blame/createBlame';

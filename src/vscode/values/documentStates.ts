@@ -18,9 +18,9 @@
  */
 
 import { LRUCache } from 'lru-cache';
-import { presentItems } from '../../core/base/collections';
-import { DisposableOwner } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/emitter';
+import { presentItems } from '#core/base/collections';
+import { DisposableOwner } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
 import { type BaseRevision, modificationTime } from './saving/baseRevision';
 
 /** The origin of the text of a document that is being written. */

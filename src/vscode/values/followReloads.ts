@@ -6,7 +6,7 @@
 
 import { diffArrays } from 'diff';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
 import type { DocumentStates } from './documentStates';
 import { isKeyDocument } from './openDocuments';
 import { type BaseRevision, digestOfText } from './saving/baseRevision';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { keyScheme } from '../../manifest/ids';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { keyScheme } from '#manifest/ids';
 import type { DocumentStates } from './documentStates';
 import { digestOfText } from './saving/baseRevision';
 

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { Disposable } from '../../core/base/disposable';
-import { commands } from '../../manifest/commands';
-import { keyScheme, rawBytesScheme } from '../../manifest/ids';
+import type { Disposable } from '#core/base/disposable';
+import { commands } from '#manifest/commands';
+import { keyScheme, rawBytesScheme } from '#manifest/ids';
 import { onFirstUse, registerCommand, registerCommands } from '../shared/commandRegistry';
 import { registerTabs } from '../shared/panels/registerTabs';
 import type { DocumentServices } from './documentServices';

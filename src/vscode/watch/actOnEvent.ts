@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { commands } from '../../manifest/commands';
-import type { KeyAction } from '../../protocol/watch';
-import { lastSegment } from '../../report/keyInput';
-import { numberText } from '../../report/messageText';
+import { commands } from '#manifest/commands';
+import type { KeyAction } from '#protocol/watch';
+import { lastSegment } from '#report/keyInput';
+import { numberText } from '#report/messageText';
 import type { Services } from '../shared/services';
 import type { KeyTarget } from '../shared/targets/keyTarget';
 import { missingUri, uriFromKey } from '../shared/targets/keyUri';

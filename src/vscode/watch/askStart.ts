@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { parseRevision, parseTime } from '../../capabilities/resolveRevision';
-import { revisionAtTime, timesSince } from '../../capabilities/revisionTimes';
-import { presentItems } from '../../core/base/collections';
+import { parseRevision, parseTime } from '#capabilities/resolveRevision';
+import { revisionAtTime, timesSince } from '#capabilities/revisionTimes';
+import { presentItems } from '#core/base/collections';
 import { readableReader } from '../shared/connections/connectedSource';
 import { findingRevision, timeProblem } from '../shared/dialogs/askRevision';
 import { showInformationMessage, showInputBox, showQuickPick } from '../shared/dialogs/dialogs';

@@ -1,6 +1,6 @@
-import { shortTimeSpan } from '../../capabilities/timeSpanTexts';
-import type { TimeSpan } from '../../core/keyspace/revisionClock';
-import { textLanguage } from '../../report/messageText';
+import { shortTimeSpan } from '#capabilities/timeSpanTexts';
+import type { TimeSpan } from '#core/keyspace/revisionClock';
+import { textLanguage } from '#report/messageText';
 
 /** The maximum number of revisions whose times are kept. A screen shows fewer than a hundred. */
 const maxKnown = 500;

@@ -1,8 +1,8 @@
-import { keyQuery } from '../../capabilities/search/shared/keyQuery';
-import { equalBytes } from '../../core/base/bytes';
-import { keyText } from '../../core/keyspace/keyText';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import type { EventFilter } from '../../protocol/watch';
+import { keyQuery } from '#capabilities/search/shared/keyQuery';
+import { equalBytes } from '#core/base/bytes';
+import { keyText } from '#core/keyspace/keyText';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { EventFilter } from '#protocol/watch';
 import { type EventEntry, isBreak, type ListEntry, nameOfKey } from './listEntry';
 
 export interface RingLimits {

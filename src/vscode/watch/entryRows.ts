@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { hasCode } from '../../core/base/errors';
-import type { DescribedChange } from '../../core/kubernetes/describeChange';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import type { EventView, RowView } from '../../protocol/watch';
-import { unreadText, writerWords } from '../../report/changeWords';
-import { millisecondsText, numberText, numberTexts, textLanguage } from '../../report/messageText';
+import { hasCode } from '#core/base/errors';
+import type { DescribedChange } from '#core/kubernetes/describeChange';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { EventView, RowView } from '#protocol/watch';
+import { unreadText, writerWords } from '#report/changeWords';
+import { millisecondsText, numberText, numberTexts, textLanguage } from '#report/messageText';
 import {
   type DescribeTools,
   describeEntry,

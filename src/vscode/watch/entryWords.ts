@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { detailsOfPlainKey } from '../../capabilities/keys/shared/objectDetails';
-import { isListedByApiServer } from '../../capabilities/values/shared/documentFormat';
-import { decodeValue } from '../../core/kubernetes/decodeValue';
-import type { DescribedChange } from '../../core/kubernetes/describeChange';
-import { textAt } from '../../core/kubernetes/json';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { shownMessage } from '../../core/kubernetes/shownValue';
-import { changeWords } from '../../report/changeWords';
-import { shortened } from '../../report/messageText';
+import { detailsOfPlainKey } from '#capabilities/keys/shared/objectDetails';
+import { isListedByApiServer } from '#capabilities/values/shared/documentFormat';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import type { DescribedChange } from '#core/kubernetes/describeChange';
+import { textAt } from '#core/kubernetes/json';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { shownMessage } from '#core/kubernetes/shownValue';
+import { changeWords } from '#report/changeWords';
+import { shortened } from '#report/messageText';
 import { type EventEntry, nameOfKey } from './listEntry';
 
 /** The maximum size of an Event that is decoded, in bytes. Those of Kubernetes have about 1 KiB. */

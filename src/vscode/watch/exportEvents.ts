@@ -1,9 +1,9 @@
-import { textFromBytes } from '../../core/base/bytes';
-import { batchesOf } from '../../core/base/collections';
-import { keyText } from '../../core/keyspace/keyText';
-import type { DescribedChange } from '../../core/kubernetes/describeChange';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import type { WriteOrigin } from '../../core/kubernetes/writeOrigin';
+import { textFromBytes } from '#core/base/bytes';
+import { batchesOf } from '#core/base/collections';
+import { keyText } from '#core/keyspace/keyText';
+import type { DescribedChange } from '#core/kubernetes/describeChange';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { WriteOrigin } from '#core/kubernetes/writeOrigin';
 import { describeOpened, originOf, withBefore } from './describeEntry';
 import type { RowTools } from './entryRows';
 import { entryWords } from './entryWords';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
-import type { EtcdReader } from '../../core/etcd/etcdReader';
-import { durationText } from '../../report/messageText';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { durationText } from '#report/messageText';
 import type { EventEntry } from './listEntry';
 
 /** The maximum number of leases whose time to live is remembered. It never changes. */

@@ -1,10 +1,10 @@
-import { bytesFromText } from '../../core/base/bytes';
-import { getOrCreate } from '../../core/base/collections';
-import type { WatchEvent } from '../../core/etcd/watchKeys';
-import { keyText } from '../../core/keyspace/keyText';
-import { isLeaseRenewal } from '../../core/kubernetes/leaseRenewal';
-import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import type { ChangeKind } from '../../protocol/watch';
+import { bytesFromText } from '#core/base/bytes';
+import { getOrCreate } from '#core/base/collections';
+import type { WatchEvent } from '#core/etcd/watchKeys';
+import { keyText } from '#core/keyspace/keyText';
+import { isLeaseRenewal } from '#core/kubernetes/leaseRenewal';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { ChangeKind } from '#protocol/watch';
 
 /** The name of a key in the list. */
 export interface EventName {

@@ -1,5 +1,5 @@
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { readKeyAtRevision } from '../../core/keyspace/readKey';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { readKeyAtRevision } from '#core/keyspace/readKey';
 import type { EventEntry } from './listEntry';
 
 /**

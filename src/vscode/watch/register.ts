@@ -1,6 +1,6 @@
-import { isRecord } from '../../core/base/collections';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { commands } from '../../manifest/commands';
+import { isRecord } from '#core/base/collections';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { commands } from '#manifest/commands';
 import { handleForCaller, registerCommand } from '../shared/commandRegistry';
 import { registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';

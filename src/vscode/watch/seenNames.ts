@@ -1,6 +1,6 @@
-import { hasPrefixAt } from '../../core/kubernetes/atRestLabel';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { maxChoices } from '../../protocol/watch';
+import { hasPrefixAt } from '#core/kubernetes/atRestLabel';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { maxChoices } from '#protocol/watch';
 import { nameOfKey } from './listEntry';
 
 /**

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { isSilence, silenceText } from '../../capabilities/silenceText';
-import { hasCode } from '../../core/base/errors';
-import type { StateView } from '../../protocol/watch';
-import { numberText, numberTexts } from '../../report/messageText';
+import { isSilence, silenceText } from '#capabilities/silenceText';
+import { hasCode } from '#core/base/errors';
+import type { StateView } from '#protocol/watch';
+import { numberText, numberTexts } from '#report/messageText';
 import type { RunState } from './watchRun';
 
 interface StateWords {

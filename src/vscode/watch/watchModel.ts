@@ -1,6 +1,6 @@
-import { latin1FromBytes } from '../../core/base/bytes';
-import type { WatchEvent } from '../../core/etcd/watchKeys';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { latin1FromBytes } from '#core/base/bytes';
+import type { WatchEvent } from '#core/etcd/watchKeys';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import {
   type ChangeKind,
   changeKinds,
@@ -8,7 +8,7 @@ import {
   type FiguresView,
   maxPins,
   rateSeconds,
-} from '../../protocol/watch';
+} from '#protocol/watch';
 import { EntryList, EntryRing, matchesFilter, noFilter, type RingLimits } from './entryRing';
 import { type EventEntry, entryOfEvent, type ListEntry, type Mark } from './listEntry';
 import { SeenNames } from './seenNames';

@@ -1,11 +1,11 @@
-import type { Disposable } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/emitter';
-import { EtcdscopeError, hasCode } from '../../core/base/errors';
-import type { KeyRange } from '../../core/base/keyRange';
-import type { EtcdReader } from '../../core/etcd/etcdReader';
-import type { HistoryMark } from '../../core/etcd/historyMark';
-import type { WatchUpdate } from '../../core/etcd/watchKeys';
-import { minCostlyRevisions } from '../../core/keyspace/writeHistory';
+import type { Disposable } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import type { KeyRange } from '#core/base/keyRange';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { HistoryMark } from '#core/etcd/historyMark';
+import type { WatchUpdate } from '#core/etcd/watchKeys';
+import { minCostlyRevisions } from '#core/keyspace/writeHistory';
 import type { Mark } from './listEntry';
 import type { WatchModel } from './watchModel';
 

@@ -1,7 +1,7 @@
-import { keyText } from '../../core/keyspace/keyText';
-import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { shortenedKey } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import { keyText } from '#core/keyspace/keyText';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { shortenedKey } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import { isKeyTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
 
 /** The scope of a watch: one key, or all keys with a prefix. */

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { errorAbout } from '../../capabilities/errorAbout';
-import type { PinView, WatchView } from '../../protocol/watch';
-import { errorSentence, errorSummary } from '../../report/errors/errorSentences';
-import { shortened } from '../../report/messageText';
+import { errorAbout } from '#capabilities/errorAbout';
+import type { PinView, WatchView } from '#protocol/watch';
+import { errorSentence, errorSummary } from '#report/errors/errorSentences';
+import { shortened } from '#report/messageText';
 import { isReadOnly } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
 import { isKeyTarget } from '../shared/targets/keyTarget';

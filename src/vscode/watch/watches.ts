@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import { DisposableOwner } from '../../core/base/disposable';
-import { eventContext } from '../../protocol/watch';
-import { numberText } from '../../report/messageText';
+import { DisposableOwner } from '#core/base/disposable';
+import { eventContext } from '#protocol/watch';
+import { numberText } from '#report/messageText';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { keyRowsOf } from '../shared/targets/selectedRows';

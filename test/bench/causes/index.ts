@@ -1,9 +1,9 @@
 /** Scores a build on the recorded incidents: `npm run bench -- causes [SET] [--beside FOLDER]`. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { groupBy } from '../../../src/core/base/collections';
-import { listQuestions, type Question, scoreAnswer } from '../../support/scoredIncidents';
-import { builds } from '../../support/sideBySide';
+import { groupBy } from '#core/base/collections';
+import { listQuestions, type Question, scoreAnswer } from '#test/support/scoredIncidents';
+import { builds } from '#test/support/sideBySide';
 
 function ask(build: string, question: Question) {
   const startedAt = Date.now();

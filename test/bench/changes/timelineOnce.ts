@@ -1,5 +1,5 @@
 /** Replays a log and builds its timeline, in a process with its own memory. */
-import { measureOnce } from '../../support/sideBySide';
+import { measureOnce } from '#test/support/sideBySide';
 
 let peak = 0;
 /** Sampled, because `maxRSS` begins with that of the parent process, which has written the log. */

@@ -3,15 +3,15 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
-import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { thresholdsWith } from '../../../src/core/health/thresholds';
-import type { HistoryView, SampleView } from '../../../src/report/membersView';
-import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';
-import { panelPage } from '../../../src/vscode/shared/panels/panelPage';
-import { launchChromium } from '../../support/browser/chromium';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { clusterView } from '#capabilities/health/members/dashboardView';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { collectMembers } from '#core/health/collectMembers';
+import { thresholdsWith } from '#core/health/thresholds';
+import type { HistoryView, SampleView } from '#report/membersView';
+import { launchChromium } from '#test/support/browser/chromium';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { ClusterWatch } from '#vscode/health/dashboard/clusterWatch';
+import { panelPage } from '#vscode/shared/panels/panelPage';
 
 /** Milliseconds. */
 const interval = 2000;

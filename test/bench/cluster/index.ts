@@ -6,13 +6,13 @@
  *
  * ETCDSCOPE_ETCD chooses the version.
  */
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { collectFacts } from '#core/health/collectFacts';
+import { collectMembers } from '#core/health/collectMembers';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { dashboardCost } from './dashboardCost';
 
 const keys = 2000;

@@ -6,8 +6,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { startEtcd } from '../../support/etcd';
-import { compare, type Figures, type Work } from '../../support/sideBySide';
+import { startEtcd } from '#test/support/etcd/index';
+import { compare, type Figures, type Work } from '#test/support/sideBySide';
 import { load } from '../keyspace';
 
 export async function run(args: readonly string[]): Promise<void> {

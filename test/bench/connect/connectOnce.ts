@@ -8,7 +8,7 @@ import 'node:http';
 import 'node:https';
 import 'node:net';
 import 'node:tls';
-import type { Figures } from '../../support/sideBySide';
+import type { Figures } from '#test/support/sideBySide';
 
 export interface Connecting {
   readonly endpoint: string;
@@ -63,7 +63,7 @@ async function run(build: string, { endpoint, file, loaded, usesEtcd3 }: Connect
     await load(name);
   }
   const figures = await measure(async () => {
-    const { openEtcd } = (await load(file)) as typeof import('../../../src/core/etcd/openEtcd');
+    const { openEtcd } = (await load(file)) as typeof import('#core/etcd/openEtcd');
     const store = await openEtcd({ endpoints: [endpoint] });
     await store.range({ key: new Uint8Array([1]), limit: 1 });
     if (usesEtcd3) {

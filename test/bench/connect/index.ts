@@ -5,9 +5,9 @@
  *   npm run bench -- connect [rounds] [--beside FOLDER]
  */
 import { join } from 'node:path';
-import { fileOfPart, loadedWith, readOutputs } from '../../support/builtFiles';
-import { startEtcd } from '../../support/etcd';
-import { compare, inOwnProcess } from '../../support/sideBySide';
+import { fileOfPart, loadedWith, readOutputs } from '#test/support/builtFiles';
+import { startEtcd } from '#test/support/etcd/index';
+import { compare, inOwnProcess } from '#test/support/sideBySide';
 import type { Connecting } from './connectOnce';
 
 /**

@@ -7,10 +7,10 @@
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { run as runCommand } from '../../support/processes';
-import { compare } from '../../support/sideBySide';
-import { temporaryFolder } from '../../support/temporaryFolder';
-import { filesOfCase } from '../../support/troubleCases';
+import { run as runCommand } from '#test/support/processes';
+import { compare } from '#test/support/sideBySide';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { filesOfCase } from '#test/support/troubleCases';
 
 export async function run([megabytes = '1000']: readonly string[] = []): Promise<void> {
   const folder = temporaryFolder();

@@ -4,8 +4,8 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
 
 async function main(): Promise<void> {
   const store = await openEtcd({ endpoints: process.argv.slice(2) });

@@ -9,17 +9,17 @@
 import assert from 'node:assert/strict';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encodeDocument } from '../../../src/capabilities/values/shared/encodeDocument';
-import { reviewWrite } from '../../../src/capabilities/values/shared/reviewWrite';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { shapeOfKind } from '../../../src/core/kubernetes/fieldShapes';
-import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { ObjectText } from '../../../src/core/kubernetes/objectText';
-import { cursorAt, proposalsAt } from '../../../src/core/kubernetes/proposals';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { renderYaml } from '../../../src/core/kubernetes/renderValue';
-import { prepareValidation } from '../../../src/core/kubernetes/textThread';
+import { encodeDocument } from '#capabilities/values/shared/encodeDocument';
+import { reviewWrite } from '#capabilities/values/shared/reviewWrite';
+import { bytesFromText } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { shapeOfKind } from '#core/kubernetes/fieldShapes';
+import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { ObjectText } from '#core/kubernetes/objectText';
+import { cursorAt, proposalsAt } from '#core/kubernetes/proposals';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderYaml } from '#core/kubernetes/renderValue';
+import { prepareValidation } from '#core/kubernetes/textThread';
 
 const rounds = 15;
 const linesOfContainer = 50;

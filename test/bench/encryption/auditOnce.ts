@@ -1,5 +1,5 @@
 /** Runs in its own process: one audit, with the text of an EncryptionConfiguration or without. */
-import { measureOnce, peakMegabytes, timed } from '../../support/sideBySide';
+import { measureOnce, peakMegabytes, timed } from '#test/support/sideBySide';
 
 measureOnce(async (core, endpoint, revisions, text) => {
   const options = {

@@ -1,8 +1,8 @@
 /** Runs in its own process: decrypts the same values with `decryptAtRest` and with Node's cipher alone, in turns. */
 import { createDecipheriv, randomBytes } from 'node:crypto';
-import type { LocalProviderKind } from '../../../src/core/encryption/localProviders';
-import { seededRandom } from '../../support/seededRandom';
-import { measureOnce, median, peakMegabytes, timed } from '../../support/sideBySide';
+import type { LocalProviderKind } from '#core/encryption/localProviders';
+import { seededRandom } from '#test/support/seededRandom';
+import { measureOnce, median, peakMegabytes, timed } from '#test/support/sideBySide';
 
 const valuesPerTurn = 5000;
 const turns = 15;

@@ -4,10 +4,10 @@
  *
  *   npm run bench -- hostile [bytes] [what, in part]
  */
-import { hostileTexts } from '../../support/hostileTexts';
-import { largestValue, largeValues } from '../../support/hostileValues';
-import { type HostileWork, workOnTexts, workOnValues } from '../../support/hostileWork';
-import { processorTime } from '../../support/processorTime';
+import { hostileTexts } from '#test/support/hostileTexts';
+import { largestValue, largeValues } from '#test/support/hostileValues';
+import { type HostileWork, workOnTexts, workOnValues } from '#test/support/hostileWork';
+import { processorTime } from '#test/support/processorTime';
 
 /** The best counts: the machine has other work too. */
 const rounds = 3;

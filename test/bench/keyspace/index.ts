@@ -6,11 +6,11 @@
  * 1,000,000 keys in 70 directories by default; ETCDSCOPE_ETCD chooses the version.
  */
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { countKeys } from '../../../src/core/keyspace/countKeys';
-import { startEtcd } from '../../support/etcd';
-import { compare, inOwnProcess } from '../../support/sideBySide';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { countKeys } from '#core/keyspace/countKeys';
+import { startEtcd } from '#test/support/etcd/index';
+import { compare, inOwnProcess } from '#test/support/sideBySide';
 
 const prefix = '/registry/';
 const loadersAtOnce = 16;

@@ -1,6 +1,6 @@
 /** Runs in its own process: lists a level several times, and prints the median with the work that the server had. */
-import type { KeyspaceReader, RangeResult } from '../../../src/core';
-import { measureOnce, median, peakMegabytes, timed } from '../../support/sideBySide';
+import type { KeyspaceReader, RangeResult } from '#core/index';
+import { measureOnce, median, peakMegabytes, timed } from '#test/support/sideBySide';
 
 const repetitions = 3;
 

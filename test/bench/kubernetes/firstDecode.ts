@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 
 const [, , core = '', hex = ''] = process.argv;
-const { decodeValue } = createRequire(core)(core) as typeof import('../../../src/core');
+const { decodeValue } = createRequire(core)(core) as typeof import('#core/index');
 const value = new Uint8Array(Buffer.from(hex, 'hex'));
 const start = process.cpuUsage();
 decodeValue(value, value);

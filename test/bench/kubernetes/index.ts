@@ -10,18 +10,18 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type DescMessage, fromBinary } from '@bufbuild/protobuf';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import type { DecodedValue } from '../../../src/core/kubernetes/decodedValue';
-import { findKind } from '../../../src/core/kubernetes/schema';
-import { damaged, largeValues } from '../../support/hostileValues';
-import { storedKeys } from '../../support/kubernetesA';
-import { readKubernetesTestData } from '../../support/kubernetesTestData';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { seededRandom } from '../../support/seededRandom';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { findKind } from '#core/kubernetes/schema';
+import { damaged, largeValues } from '#test/support/hostileValues';
+import { storedKeys } from '#test/support/kubernetesA';
+import { readKubernetesTestData } from '#test/support/kubernetesTestData';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { seededRandom } from '#test/support/seededRandom';
 import { descriptorsOf } from './plainProtobuf';
 
 const corePath = join(repositoryRoot, 'dist/core.cjs');
-const core = createRequire(corePath)(corePath) as typeof import('../../../src/core');
+const core = createRequire(corePath)(corePath) as typeof import('#core/index');
 
 /** Of so many rounds, taken in turns, the best counts: the machine has other work too. */
 const rounds = 9;

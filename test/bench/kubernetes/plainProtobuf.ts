@@ -10,7 +10,7 @@ import {
   MessageOptionsSchema,
   FieldDescriptorProto_Type as Type,
 } from '@bufbuild/protobuf/wkt';
-import type { FieldType, MessageType } from '../../../src/core/kubernetes/schema';
+import type { FieldType, MessageType } from '#core/kubernetes/schema';
 
 const scalarTypes: Readonly<Partial<Record<FieldType['type'], Type>>> = {
   string: Type.STRING,

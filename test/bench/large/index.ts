@@ -12,11 +12,11 @@ import { once } from 'node:events';
 import { link, mkdir, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { commandLinePath } from '../../support/commandLine';
-import { startEtcd } from '../../support/etcd/startEtcd';
-import { fillLargeCluster } from '../../support/largeCluster';
-import { compare, type Work } from '../../support/sideBySide';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { commandLinePath } from '#test/support/commandLine';
+import { startEtcd } from '#test/support/etcd/startEtcd';
+import { fillLargeCluster } from '#test/support/largeCluster';
+import { compare, type Work } from '#test/support/sideBySide';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { measureNode, measureProgram } from './measureProgram';
 
 const why = 'why deploy/web -n shop';

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { plainEnvironment } from '../../support/commandLine';
-import { type Figures, stopwatch } from '../../support/sideBySide';
+import { plainEnvironment } from '#test/support/commandLine';
+import { type Figures, stopwatch } from '#test/support/sideBySide';
 
 /** Also returns the peak memory. */
 export function measureNode(...args: string[]): Promise<Figures> {

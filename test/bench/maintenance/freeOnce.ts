@@ -1,5 +1,5 @@
 /** Runs in its own process: plans and carries out a compaction and the defragmentation of all members. */
-import { measureOnce, peakMegabytes, timed } from '../../support/sideBySide';
+import { measureOnce, peakMegabytes, timed } from '#test/support/sideBySide';
 
 measureOnce(async (core, ...endpoints) => {
   const store = await core.openEtcd({ endpoints });

@@ -5,11 +5,11 @@
  *   npm run bench -- maintenance [rounds] [keys] [--beside FOLDER]
  */
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { compare, type Figures, inOwnProcess, timed } from '../../support/sideBySide';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { compare, type Figures, inOwnProcess, timed } from '#test/support/sideBySide';
 import { loadKeys } from '../snapshot/loadKeys';
 
 const valueBytes = 4000;

@@ -7,15 +7,15 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { healthCapability } from '../../../src/capabilities/health/checks/healthCapability';
-import { overviewView } from '../../../src/capabilities/health/overview/overviewView';
-import { clusterSource } from '../../../src/capabilities/source';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { startEtcd } from '../../support/etcd';
-import { knowledge, putKubernetesKeys } from '../../support/overviewKnowledge';
-import { runToResult } from '../../support/runInTest';
+import { healthCapability } from '#capabilities/health/checks/healthCapability';
+import { overviewView } from '#capabilities/health/overview/overviewView';
+import { clusterSource } from '#capabilities/source';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { collectMembers } from '#core/health/collectMembers';
+import { startEtcd } from '#test/support/etcd/index';
+import { knowledge, putKubernetesKeys } from '#test/support/overviewKnowledge';
+import { runToResult } from '#test/support/runInTest';
 
 export async function run(args: readonly string[]): Promise<void> {
   const [turns = 9, delay = 0] = args.map(Number);

@@ -8,14 +8,14 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { readKey } from '../../../src/core/keyspace/readKey';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { numberAt } from '../../../src/core/kubernetes/json';
-import { replaceLine, save, waitForDirty, waitForEditorText } from '../../e2e/support/editor';
-import { dialog, dialogText, pressDialogButton } from '../../e2e/support/messages';
-import { clickRow } from '../../e2e/support/pointer';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { readKey } from '#core/keyspace/readKey';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { numberAt } from '#core/kubernetes/json';
+import { replaceLine, save, waitForDirty, waitForEditorText } from '#test/e2e/support/editor';
+import { dialog, dialogText, pressDialogButton } from '#test/e2e/support/messages';
+import { clickRow } from '#test/e2e/support/pointer';
 import {
   chooseFromMenu,
   goToDirectory,
@@ -23,11 +23,11 @@ import {
   openRow,
   openViewContainer,
   treeRow,
-} from '../../e2e/support/tree';
-import { openWorkbench, screenshot } from '../../e2e/support/workbench';
-import { type Production, startProduction } from '../../support/production/startProduction';
-import { busyDeployment, readField, updateField } from '../../support/production/workload';
-import { repositoryRoot } from '../../support/repositoryRoot';
+} from '#test/e2e/support/tree';
+import { openWorkbench, screenshot } from '#test/e2e/support/workbench';
+import { type Production, startProduction } from '#test/support/production/startProduction';
+import { busyDeployment, readField, updateField } from '#test/support/production/workload';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 /** With the connection and `/registry`, nine levels. */
 const openDirectories = ['configmaps/shop/', 'deployments/shop/', 'namespaces/', 'pods/shop/'];

@@ -3,14 +3,14 @@
  *
  *   npm run bench -- reach [repetitions]
  */
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { listLevel } from '../../../src/core/keyspace/listLevel';
-import { sshForwarder } from '../../../src/sources/tunnels/ssh';
-import { Tunnels } from '../../../src/sources/tunnels/tunnels';
-import { startEtcd } from '../../support/etcd';
-import { startSshServer } from '../../support/reach/sshServer';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { listLevel } from '#core/keyspace/listLevel';
+import { sshForwarder } from '#sources/tunnels/ssh';
+import { Tunnels } from '#sources/tunnels/tunnels';
+import { startEtcd } from '#test/support/etcd/index';
+import { startSshServer } from '#test/support/reach/sshServer';
 
 /** The keys below each prefix: 20,000 in 200 directories, and 500 without any. */
 const levels: Readonly<Record<string, readonly string[]>> = {

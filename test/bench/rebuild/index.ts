@@ -8,9 +8,9 @@ import { execFile } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { startEtcd } from '../../support/etcd';
-import { compare, inOwnProcess } from '../../support/sideBySide';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { startEtcd } from '#test/support/etcd/index';
+import { compare, inOwnProcess } from '#test/support/sideBySide';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { loadKeys } from '../snapshot/loadKeys';
 
 /** Values as large as many objects of Kubernetes, in a database of about 500 MB. */

@@ -1,6 +1,6 @@
 /** Rebuilds one snapshot in its own process: `node rebuildOnce.js BUILD SOURCE FILE`. */
 import { stat } from 'node:fs/promises';
-import { measureOnce, peakMegabytes, stopwatch } from '../../support/sideBySide';
+import { measureOnce, peakMegabytes, stopwatch } from '#test/support/sideBySide';
 
 measureOnce(async ({ rebuildSnapshot }, database = '', path = '') => {
   const stop = stopwatch();

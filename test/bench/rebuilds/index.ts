@@ -8,8 +8,8 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type JudgedRebuild, judgeRebuilds } from '../../support/rebuilds/judgeRebuilds';
-import { type RecordedCluster, recordCluster } from '../../support/rebuilds/recordCluster';
+import { type JudgedRebuild, judgeRebuilds } from '#test/support/rebuilds/judgeRebuilds';
+import { type RecordedCluster, recordCluster } from '#test/support/rebuilds/recordCluster';
 
 export async function run([workloads = '50', firstSeed = '1', kept]: readonly string[]): Promise<void> {
   const folder = kept ?? (await mkdtemp(join(tmpdir(), 'etcdscope-bench-')));

@@ -8,8 +8,8 @@ import { execFile } from 'node:child_process';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { startEtcd } from '../../support/etcd';
-import { postJson } from '../../support/etcd/randomRequests';
+import { startEtcd } from '#test/support/etcd/index';
+import { postJson } from '#test/support/etcd/randomRequests';
 
 const rounds = 3;
 const writers = 16;

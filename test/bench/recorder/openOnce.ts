@@ -4,9 +4,9 @@
  */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
-type Core = typeof import('../../../src/core');
+type Core = typeof import('#core/index');
 const core = createRequire(__filename)(join(repositoryRoot, 'dist/core.cjs')) as Core;
 
 /** Node counts in kilobytes. */

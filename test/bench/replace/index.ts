@@ -7,9 +7,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { startEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { startEtcd } from '#test/support/etcd/index';
 
 const rounds = 3;
 const together = 128;

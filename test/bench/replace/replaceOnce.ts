@@ -3,14 +3,14 @@
  * `node replaceOnce.js ENDPOINT KEYS [TEXT REPLACEMENT]`. Without a text, reads all values and writes them back. Prints
  * one line of JSON.
  */
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { batchesOf } from '../../../src/core/base/collections';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { walkValues } from '../../../src/core/keyspace/walkValues';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { rewriteValues } from '../../../src/core/writes/rewriteValues';
-import { createReplacer, planReplacements } from '../../../src/vscode/shared/replacements/planReplacements';
+import { bytesFromText } from '#core/base/bytes';
+import { batchesOf } from '#core/base/collections';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { walkValues } from '#core/keyspace/walkValues';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { rewriteValues } from '#core/writes/rewriteValues';
+import { createReplacer, planReplacements } from '#vscode/shared/replacements/planReplacements';
 
 const prefix = bytesFromText('/app/');
 /** The keys of one transaction: the default of --max-txn-ops. */

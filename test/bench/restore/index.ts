@@ -9,18 +9,18 @@
  * check is not included.
  */
 import { randomUUID } from 'node:crypto';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { batchesOf } from '../../../src/core/base/collections';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { readPastKeys } from '../../../src/core/keyspace/readKey';
-import { applyChanges } from '../../../src/core/writes/applyChanges';
-import { planChanges } from '../../../src/core/writes/changePlan';
-import { carryOutRestoration, type FormerKey, planRestoration } from '../../../src/core/writes/restoration';
-import { findRestoreObstacles } from '../../../src/core/writes/restoreObstacles';
-import { plainCodec } from '../../../src/core/writes/valueCodec';
-import { startEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { batchesOf } from '#core/base/collections';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { readPastKeys } from '#core/keyspace/readKey';
+import { applyChanges } from '#core/writes/applyChanges';
+import { planChanges } from '#core/writes/changePlan';
+import { carryOutRestoration, type FormerKey, planRestoration } from '#core/writes/restoration';
+import { findRestoreObstacles } from '#core/writes/restoreObstacles';
+import { plainCodec } from '#core/writes/valueCodec';
+import { startEtcd } from '#test/support/etcd/index';
 
 const repetitions = 9;
 const registry = prefixRange(bytesFromText('/registry/'));

@@ -7,9 +7,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { findEtcd, startEtcd } from '../../support/etcd';
-import { compare, inOwnProcess } from '../../support/sideBySide';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { findEtcd, startEtcd } from '#test/support/etcd/index';
+import { compare, inOwnProcess } from '#test/support/sideBySide';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { loadKeys } from './loadKeys';
 
 const keys = 1_000_000;

@@ -1,5 +1,5 @@
 /** Reads a snapshot in its own process: `node readOnce.js BUILD open|describe FILE`. */
-import { bytesFromText } from '../../../src/core/base/bytes';
+import { bytesFromText } from '#core/base/bytes';
 import {
   type Core,
   type Figures,
@@ -8,7 +8,7 @@ import {
   peakMegabytes,
   stopwatch,
   timed,
-} from '../../support/sideBySide';
+} from '#test/support/sideBySide';
 
 /** How often the level is listed again. */
 const levels = 15;

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { extensionId } from '../../../src/manifest/ids';
-import { timed } from '../../support/sideBySide';
+import { extensionId } from '#manifest/ids';
+import { timed } from '#test/support/sideBySide';
 
 /** A new window keeps all processors busy for some seconds. */
 const settleMilliseconds = 4000;

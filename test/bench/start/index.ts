@@ -8,10 +8,10 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { startDemoEtcd } from '../../support/demo/demoEtcd';
-import { compare, type Figures, timed } from '../../support/sideBySide';
-import { temporaryFolder } from '../../support/temporaryFolder';
-import { runInServer } from '../../support/vscode/serverHost';
+import { startDemoEtcd } from '#test/support/demo/demoEtcd';
+import { compare, type Figures, timed } from '#test/support/sideBySide';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { runInServer } from '#test/support/vscode/serverHost';
 
 export async function run([windows = '7']: readonly string[]): Promise<void> {
   const directory = temporaryFolder();

@@ -5,11 +5,12 @@
  *
  * 30,000 rows by default. Each change is followed by what a frame needs: the rows around the screen, and the counts.
  */
-import { parseRowFilter } from '../../../src/vscode/browse/table/rowFilter';
-import { RowList } from '../../../src/vscode/browse/table/rowList';
-import { processorTime } from '../../support/processorTime';
-import { seededRandom } from '../../support/seededRandom';
-import { tableRow } from '../../support/tableRows';
+
+import { processorTime } from '#test/support/processorTime';
+import { seededRandom } from '#test/support/seededRandom';
+import { tableRow } from '#test/support/tableRows';
+import { parseRowFilter } from '#vscode/browse/table/rowFilter';
+import { RowList } from '#vscode/browse/table/rowList';
 
 const smallRows = 300;
 const changes = 50_000;

@@ -6,19 +6,19 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { closeAllEditors, waitForEditorText } from '../../e2e/support/editor';
-import { clickRow } from '../../e2e/support/pointer';
-import { expandRow, goToDirectory, openViewContainer, treeRow } from '../../e2e/support/tree';
-import { openWorkbench } from '../../e2e/support/workbench';
-import { keepWriting } from '../../support/etcd/keepWriting';
-import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
-import { fillLargeCluster } from '../../support/largeCluster';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { builds } from '../../support/sideBySide';
-import { startTcpProxy } from '../../support/tcpProxy';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { closeAllEditors, waitForEditorText } from '#test/e2e/support/editor';
+import { clickRow } from '#test/e2e/support/pointer';
+import { expandRow, goToDirectory, openViewContainer, treeRow } from '#test/e2e/support/tree';
+import { openWorkbench } from '#test/e2e/support/workbench';
+import { keepWriting } from '#test/support/etcd/keepWriting';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/startEtcd';
+import { fillLargeCluster } from '#test/support/largeCluster';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { builds } from '#test/support/sideBySide';
+import { startTcpProxy } from '#test/support/tcpProxy';
 
 const print = (figures: object) => console.log(JSON.stringify({ bench: 'tree', ...figures }));
 

@@ -3,18 +3,18 @@
  * the browser has painted its row. Beside it, in the same run, how long the same puts take to reach a plain watch.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { panelPage } from '../../e2e/support/panel';
-import { enterText, quickInput, runCommand } from '../../e2e/support/quickInput';
-import { openViewContainer, treeRow } from '../../e2e/support/tree';
-import { openWorkbench } from '../../e2e/support/workbench';
-import { startEtcd } from '../../support/etcd';
-import { run } from '../../support/processes';
-import { putTogether } from '../../support/putTogether';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { panelPage } from '#test/e2e/support/panel';
+import { enterText, quickInput, runCommand } from '#test/e2e/support/quickInput';
+import { openViewContainer, treeRow } from '#test/e2e/support/tree';
+import { openWorkbench } from '#test/e2e/support/workbench';
+import { startEtcd } from '#test/support/etcd/index';
+import { run } from '#test/support/processes';
+import { putTogether } from '#test/support/putTogether';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 export interface PaintedOptions {
   /** Puts a second. */

@@ -1,8 +1,8 @@
-import type { KeyRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { WatchModel } from '../../../src/vscode/watch/watchModel';
-import { WatchRun } from '../../../src/vscode/watch/watchRun';
+import type { KeyRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { WatchModel } from '#vscode/watch/watchModel';
+import { WatchRun } from '#vscode/watch/watchRun';
 
 /** What a panel's watch holds by default. */
 const limits = { entries: 10_000, bytes: 64 * 1024 * 1024 };

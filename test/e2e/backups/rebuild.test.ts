@@ -1,10 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { withoutPagesOf } from '../../support/etcd/damagedFiles';
-import { type DeadMember, recordDeadMember } from '../../support/etcd/deadMember';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { withoutPagesOf } from '#test/support/etcd/damagedFiles';
+import { type DeadMember, recordDeadMember } from '#test/support/etcd/deadMember';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { enterPath, enterText, pick, runCommand } from '../support/quickInput';

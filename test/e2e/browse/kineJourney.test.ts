@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { findKine, kineBuildMilliseconds, type RunningKine, startKine } from '../../support/etcd/startKine';
+import { bytesFromText } from '#core/base/bytes';
+import { findKine, kineBuildMilliseconds, type RunningKine, startKine } from '#test/support/etcd/startKine';
 import { closeAllEditors, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';

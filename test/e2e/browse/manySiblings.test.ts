@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { waitForActiveTab, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { clickRow } from '../support/pointer';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { recordedSnapshot } from '../../support/kubectlTables';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { recordedSnapshot } from '#test/support/kubectlTables';
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';

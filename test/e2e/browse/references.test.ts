@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { startDemoEtcd } from '../../support/demo/demoEtcd';
-import type { RunningEtcd } from '../../support/etcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { startDemoEtcd } from '#test/support/demo/demoEtcd';
+import type { RunningEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { activeEditor, waitForActiveTab, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { withWideSideBar } from '../support/pictures';

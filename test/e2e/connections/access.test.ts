@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';

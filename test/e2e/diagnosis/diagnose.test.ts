@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { cp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freePorts } from '../../support/etcd';
-import { startServiceNodes } from '../../support/etcd/serviceNodes';
-import { orSkip } from '../../support/reach/debianPrograms';
-import { placeSudoLookalike, type SshServer, startSshServer } from '../../support/reach/sshServer';
-import { placeTroubledNode } from '../../support/reach/troubledNode';
+import { freePorts } from '#test/support/etcd/index';
+import { startServiceNodes } from '#test/support/etcd/serviceNodes';
+import { orSkip } from '#test/support/reach/debianPrograms';
+import { placeSudoLookalike, type SshServer, startSshServer } from '#test/support/reach/sshServer';
+import { placeTroubledNode } from '#test/support/reach/troubledNode';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { keepWriting, type SteadyWrites } from '../../support/etcd/keepWriting';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { keepWriting, type SteadyWrites } from '#test/support/etcd/keepWriting';
 import { waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage, waitForFit } from '../support/panel';

@@ -1,6 +1,6 @@
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { save, typeOver, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { waitForNotification } from '../support/messages';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { useWorkbench } from '../support/journey';
 import { waitForNotification } from '../support/messages';
 import { clickRow } from '../support/pointer';

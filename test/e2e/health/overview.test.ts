@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { putKubernetesKeys } from '../../support/overviewKnowledge';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { putKubernetesKeys } from '#test/support/overviewKnowledge';
 import { useWorkbench } from '../support/journey';
 import { pressDialogButton } from '../support/messages';
 import { panelPage, visibleWebview, waitForFit } from '../support/panel';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { recordedWrites } from '../../support/recordedIncidents';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { recordedWrites } from '#test/support/recordedIncidents';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 import { assertAccessible } from '../support/accessibility';
 import { closeAllEditors } from '../support/editor';
 import { useWorkbench } from '../support/journey';

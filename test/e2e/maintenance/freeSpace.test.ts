@@ -1,5 +1,5 @@
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { fillQuota, type RunningEtcd, startEtcd } from '../../support/etcd';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { fillQuota, type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { pressDialogButton, waitForNotification } from '../support/messages';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import type { GuardedProcess } from '../../support/etcd/guardedProcess';
-import { startWithCommand } from '../../support/etcd/startWithCommand';
+import type { GuardedProcess } from '#test/support/etcd/guardedProcess';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { startWithCommand } from '#test/support/etcd/startWithCommand';
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { pressDialogButton } from '../support/messages';

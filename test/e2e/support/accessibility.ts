@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import axe from 'axe-core';
 import type { Frame, Page } from 'playwright-core';
-import { retryWhile } from '../../support/eventually';
+import { retryWhile } from '#test/support/eventually';
 import { activeFrame } from './panel';
 
 /** The rules of axe-core whose result depends on the theme. */

@@ -1,6 +1,6 @@
 /** Takes a window back to where a journey begins, with the commands that a user has. */
 import type { Locator, Page } from 'playwright-core';
-import { eventually } from '../../support/eventually';
+import { eventually } from '#test/support/eventually';
 import { dialog, pressDialogButton } from './messages';
 import { clickRow } from './pointer';
 import { pick, quickInput, runCommand } from './quickInput';

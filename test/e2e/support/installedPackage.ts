@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { installPackage } from '../../support/vscode/packagedExtension';
+import { installPackage } from '#test/support/vscode/packagedExtension';
 
 let installation: Promise<string> | undefined;
 

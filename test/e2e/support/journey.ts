@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { basename, dirname } from 'node:path';
 import type { Page } from 'playwright-core';
-import { skip } from '../../support/skip';
-import { UnavailableError } from '../../support/unavailableError';
+import { skip } from '#test/support/skip';
+import { UnavailableError } from '#test/support/unavailableError';
 import { dialog, notificationTexts } from './messages';
 import { isRenewingPictures } from './pictures';
 import { quickInput } from './quickInput';

@@ -1,5 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
-import { assertSome, eventually } from '../../support/eventually';
+import { assertSome, eventually } from '#test/support/eventually';
 
 /** The modal dialog that is open. */
 export function dialog(page: Page): Locator {

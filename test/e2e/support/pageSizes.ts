@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Frame, Page } from 'playwright-core';
-import { eventually } from '../../support/eventually';
+import { eventually } from '#test/support/eventually';
 import { activeFrame, visibleWebview } from './panel';
 
 /** In pixels. The last one is a page of 1400 × 800 at 200 %. */

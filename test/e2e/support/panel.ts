@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Frame, FrameLocator, Page } from 'playwright-core';
-import { eventually } from '../../support/eventually';
+import { eventually } from '#test/support/eventually';
 
 export const visibleWebview = 'iframe.webview.ready:visible';
 

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Frame, Page } from 'playwright-core';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { testResultsDirectory } from '../../support/testResults';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { testResultsDirectory } from '#test/support/testResults';
 
 /** True if the pictures in docs/ are to be replaced. */
 export const isRenewingPictures = process.env.ETCDSCOPE_PICTURES === '1';

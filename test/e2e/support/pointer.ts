@@ -12,7 +12,7 @@
  */
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
-import { eventually } from '../../support/eventually';
+import { eventually } from '#test/support/eventually';
 
 export interface ClickOptions {
   readonly button?: 'left' | 'right';

@@ -1,6 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
-import { taskOf } from '../../support/declaredCommands';
-import { eventually } from '../../support/eventually';
+import { taskOf } from '#test/support/declaredCommands';
+import { eventually } from '#test/support/eventually';
 import { escapePattern } from './patterns';
 
 /** The open quick pick or input box. */

@@ -1,5 +1,5 @@
-import type { KeyValue } from '../../../src/core/base/keyValue';
-import { keyText } from '../../../src/core/keyspace/keyText';
+import type { KeyValue } from '#core/base/keyValue';
+import { keyText } from '#core/keyspace/keyText';
 
 /** Controllers create these again. */
 const leftToControllers = /\/(?:pods|endpointslices|services\/endpoints)\/|\/kube-root-ca\.crt$/;

@@ -1,5 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
-import { submenus } from '../../support/declaredCommands';
+import { submenus } from '#test/support/declaredCommands';
 import { escapePattern, exactly } from './patterns';
 import { clickRow } from './pointer';
 import { enterText, runCommand } from './quickInput';

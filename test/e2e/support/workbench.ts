@@ -3,11 +3,11 @@ import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:f
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { launchChromium, openStillPage } from '../../support/browser/chromium';
-import { assertIncludes, eventually } from '../../support/eventually';
-import { testResultsDirectory } from '../../support/testResults';
-import { linkExtension } from '../../support/vscode/linkedExtension';
-import { machineSettingsFile, startVscodeServer } from '../../support/vscode/vscodeServer';
+import { launchChromium, openStillPage } from '#test/support/browser/chromium';
+import { assertIncludes, eventually } from '#test/support/eventually';
+import { testResultsDirectory } from '#test/support/testResults';
+import { linkExtension } from '#test/support/vscode/linkedExtension';
+import { machineSettingsFile, startVscodeServer } from '#test/support/vscode/vscodeServer';
 import { assertAccessible, colorRules, findProblems } from './accessibility';
 import { closeEditors, closeFiles, connect } from './clearWindow';
 import { installedPackage } from './installedPackage';

@@ -1,7 +1,7 @@
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { storedEvents } from '../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { storedEvents } from '#test/support/kubernetesA';
 import { activeEditor } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { enterText, runCommand } from '../support/quickInput';

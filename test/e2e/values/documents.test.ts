@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
 import { editorText, save, typeOver, waitForActiveTab, waitForDirty, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { dialog, dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from '../support/messages';

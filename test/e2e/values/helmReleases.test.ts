@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { closeAllEditors, waitForActiveTab } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';

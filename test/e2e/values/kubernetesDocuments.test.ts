@@ -1,7 +1,7 @@
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { storedKeys } from '../../support/kubernetesA';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { storedKeys } from '#test/support/kubernetesA';
 import { activeEditor, replaceLine, waitForActiveTab, waitForDirty, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { enterText, quickInput, runCommand } from '../support/quickInput';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { commands } from '../../../src/manifest/commands';
-import { extensionId } from '../../../src/manifest/ids';
-import { skip } from '../../support/skip';
+import { bytesFromText } from '#core/base/bytes';
+import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { commands } from '#manifest/commands';
+import { extensionId } from '#manifest/ids';
+import { skip } from '#test/support/skip';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { scriptDialogs } from '../scriptedDialogs';
 import { closeEditors, startTestCluster } from '../testCluster';

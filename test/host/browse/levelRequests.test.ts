@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { contextKeys, views } from '../../../src/manifest/ids';
-import { LevelRequests } from '../../../src/vscode/browse/levelRequests';
-import { setContext } from '../../../src/vscode/shared/commandRegistry';
-import { assertIncludes, eventually } from '../../support/eventually';
+import { contextKeys, views } from '#manifest/ids';
+import { assertIncludes, eventually } from '#test/support/eventually';
+import { LevelRequests } from '#vscode/browse/levelRequests';
+import { setContext } from '#vscode/shared/commandRegistry';
 
 describe('the requests of a tree for its levels', () => {
   after(() => setContext(contextKeys.hasReplacements, false));

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { applyChanges } from '../../../src/core/writes/applyChanges';
-import { commands } from '../../../src/manifest/commands';
-import { views } from '../../../src/manifest/ids';
-import type { ReportView } from '../../../src/report/reportView';
-import { eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { applyChanges } from '#core/writes/applyChanges';
+import { commands } from '#manifest/commands';
+import { views } from '#manifest/ids';
+import type { ReportView } from '#report/reportView';
+import { eventually } from '#test/support/eventually';
 import { quickPickOf } from '../connections/quickInput';
 import { answering } from '../scriptedDialogs';
 import { searchValues } from '../search/replaceInValues';

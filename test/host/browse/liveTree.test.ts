@@ -3,15 +3,15 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { commands } from '../../../src/manifest/commands';
-import { views } from '../../../src/manifest/ids';
-import { prefixItem } from '../../../src/vscode/browse/levelItem';
-import type { PrefixNode } from '../../../src/vscode/browse/treeNode';
-import { watchersOf } from '../../support/etcd/watchers';
-import { eventually } from '../../support/eventually';
-import { startTcpProxy } from '../../support/tcpProxy';
+import { bytesFromText } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { commands } from '#manifest/commands';
+import { views } from '#manifest/ids';
+import { watchersOf } from '#test/support/etcd/watchers';
+import { eventually } from '#test/support/eventually';
+import { startTcpProxy } from '#test/support/tcpProxy';
+import { prefixItem } from '#vscode/browse/levelItem';
+import type { PrefixNode } from '#vscode/browse/treeNode';
 import { portOf, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 

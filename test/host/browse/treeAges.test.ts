@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { DisposableStore } from '../../../src/core/base/disposable';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
-import { keepTreesCurrent } from '../../../src/vscode/browse/live/keepTreesCurrent';
-import { findStateDecoration } from '../../../src/vscode/browse/rowDecorations';
-import { exists } from '../../../src/vscode/browse/treeNode';
-import { Log } from '../../../src/vscode/shared/log';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { DisposableStore } from '#core/base/disposable';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { KeyspaceModel } from '#vscode/browse/keyspaceModel';
+import { keepTreesCurrent } from '#vscode/browse/live/keepTreesCurrent';
+import { findStateDecoration } from '#vscode/browse/rowDecorations';
+import { exists } from '#vscode/browse/treeNode';
+import { Log } from '#vscode/shared/log';
 import { servicesOver } from '../testServices';
 
 const minute = 60_000;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { clusterSource } from '../../../src/capabilities/source';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { judgeClusterCondition } from '../../../src/core/health/quorum';
-import { connectionItem } from '../../../src/vscode/browse/connectionItem';
-import { conditionItem } from '../../../src/vscode/browse/otherItems';
-import type { Connection } from '../../../src/vscode/shared/connections/connection';
-import { startEtcd } from '../../support/etcd';
-import { connectedTo } from '../../support/sources';
+import { clusterSource } from '#capabilities/source';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { collectMembers } from '#core/health/collectMembers';
+import { judgeClusterCondition } from '#core/health/quorum';
+import { startEtcd } from '#test/support/etcd/index';
+import { connectedTo } from '#test/support/sources';
+import { connectionItem } from '#vscode/browse/connectionItem';
+import { conditionItem } from '#vscode/browse/otherItems';
+import type { Connection } from '#vscode/shared/connections/connection';
 
 const node = { kind: 'connection', connectionId: 'prod', disconnects: 0 } as const;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
 import { answering } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
-import { type DisturbedCluster, startDisturbedCluster } from '../../support/disturbedCluster';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import { type DisturbedCluster, startDisturbedCluster } from '#test/support/disturbedCluster';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
 import { answering, collectIn, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { closeEditors, openEditor, type, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';

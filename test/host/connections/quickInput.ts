@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { eventually } from '../../support/eventually';
-import { skip } from '../../support/skip';
+import { eventually } from '#test/support/eventually';
+import { skip } from '#test/support/skip';
 import { replaceInWindow } from '../scriptedDialogs';
 
 /** Repeats a step, as the user of a command would, until the command has ended. */

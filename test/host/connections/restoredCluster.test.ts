@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import { commands } from '../../../src/manifest/commands';
-import { extensionId } from '../../../src/manifest/ids';
-import { type RestorableEtcd, startRestorableEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import { commands } from '#manifest/commands';
+import { extensionId } from '#manifest/ids';
+import { type RestorableEtcd, startRestorableEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
 import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
 import { closeEditors, openEditor, type as typeText, untilLens, uriOf, valueText } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';

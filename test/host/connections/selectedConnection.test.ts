@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { commands } from '../../../src/manifest/commands';
-import { views } from '../../../src/manifest/ids';
-import { eventually } from '../../support/eventually';
+import { commands } from '#manifest/commands';
+import { views } from '#manifest/ids';
+import { eventually } from '#test/support/eventually';
 import { scriptDialogs } from '../scriptedDialogs';
 import { treeView } from '../shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf } from '../testCluster';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
-import { desktopCases } from '../../support/etcd/desktopCertificates';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { desktopCases } from '#test/support/etcd/desktopCertificates';
+import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { connectSoon, setConnections } from '../testConnections';
 
 describe('the TLS library of the extension host @packaged', () => {

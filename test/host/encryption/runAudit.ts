@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { AuditRequest } from '../../../src/capabilities/encryption';
-import { type AuditAnswer, TabAudit } from '../../../src/vscode/encryption/audit/tabAudit';
-import type { Services } from '../../../src/vscode/shared/services';
+import type { AuditRequest } from '#capabilities/encryption/index';
+import { type AuditAnswer, TabAudit } from '#vscode/encryption/audit/tabAudit';
+import type { Services } from '#vscode/shared/services';
 
 /** Runs an audit as its tab does, and returns the answer. */
 export async function runAudit(services: Services, request: AuditRequest): Promise<AuditAnswer> {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { access, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
-import { notWrittenSentence } from '../../../src/report/notWrittenSentence';
-import { eventually } from '../../support/eventually';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import { notWrittenSentence } from '#report/notWrittenSentence';
+import { eventually } from '#test/support/eventually';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { scriptDialogs } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster } from '../testCluster';
 

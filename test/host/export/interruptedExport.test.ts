@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeLeftFiles } from '../../../src/core/base/partialFiles';
-import { cleanUp } from '../../../src/vscode/shared/earlierWindows';
-import { Log } from '../../../src/vscode/shared/log';
-import { startWork } from '../../support/startWork';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { removeLeftFiles } from '#core/base/partialFiles';
+import { startWork } from '#test/support/startWork';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { cleanUp } from '#vscode/shared/earlierWindows';
+import { Log } from '#vscode/shared/log';
 import { scriptDialogs } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster } from '../testCluster';
 

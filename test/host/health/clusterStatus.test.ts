@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { ClusterStatus, type ClusterVerdict } from '../../../src/vscode/shared/connections/clusterStatus';
-import { Log } from '../../../src/vscode/shared/log';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { memoryStorage } from '../../support/memoryStorage';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { memoryStorage } from '#test/support/memoryStorage';
+import { ClusterStatus, type ClusterVerdict } from '#vscode/shared/connections/clusterStatus';
+import { Log } from '#vscode/shared/log';
 import { replaceInWindow } from '../scriptedDialogs';
 import { servicesOver } from '../testServices';
 

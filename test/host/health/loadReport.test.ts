@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { commands } from '../../../src/manifest/commands';
-import type { ReportView } from '../../../src/report/reportView';
-import { eventually } from '../../support/eventually';
+import { commands } from '#manifest/commands';
+import type { ReportView } from '#report/reportView';
+import { eventually } from '#test/support/eventually';
 import { startTestCluster, type TestCluster } from '../testCluster';
 
 describe('a command that only names a capability', function () {

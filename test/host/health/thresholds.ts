@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import type { ThresholdName } from '../../../src/core/health/thresholds';
-import { settings } from '../../../src/manifest/ids';
+import type { ThresholdName } from '#core/health/thresholds';
+import { settings } from '#manifest/ids';
 
 /**
  * How fast a cluster is that was just started, on a machine that does other work as well, is not what is looked at

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { countKeys } from '../../../src/core/keyspace/countKeys';
-import { commands } from '../../../src/manifest/commands';
-import { eventually } from '../../support/eventually';
-import { startWork } from '../../support/startWork';
+import { bytesFromText } from '#core/base/bytes';
+import { countKeys } from '#core/keyspace/countKeys';
+import { commands } from '#manifest/commands';
+import { eventually } from '#test/support/eventually';
+import { startWork } from '#test/support/startWork';
 import { answering, scriptDialogs } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster } from '../testCluster';
 import { untilConnected } from '../testConnections';

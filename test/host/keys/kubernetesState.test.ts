@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { listLevel } from '../../../src/core/keyspace/listLevel';
-import { walkKeys } from '../../../src/core/keyspace/walkKeys';
-import { uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
-import { startDemoEtcd } from '../../support/demo/demoEtcd';
-import type { RunningEtcd } from '../../support/etcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { listLevel } from '#core/keyspace/listLevel';
+import { walkKeys } from '#core/keyspace/walkKeys';
+import { startDemoEtcd } from '#test/support/demo/demoEtcd';
+import type { RunningEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { uriFromKey } from '#vscode/shared/targets/keyUri';
 import { setConnections, untilConnected } from '../testConnections';
 
 /** Two keys of the 707 hang on leases of a minute and may be gone by now (test/fixtures/kubernetes-a/README.md). */

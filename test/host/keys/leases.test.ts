@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
 import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
-import { settings } from '../../../src/manifest/ids';
-import { assertSome, eventually } from '../../support/eventually';
-import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import { settings } from '#manifest/ids';
+import { assertSome, eventually } from '#test/support/eventually';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
 import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';

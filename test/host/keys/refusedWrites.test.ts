@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import { maxValueFileBytes } from '../../../src/capabilities/keys/shared/changedCluster';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
-import { eventually } from '../../support/eventually';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { maxValueFileBytes } from '#capabilities/keys/shared/changedCluster';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import { eventually } from '#test/support/eventually';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { collectIn, scriptDialogs } from '../scriptedDialogs';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf, valueText } from '../testCluster';
 

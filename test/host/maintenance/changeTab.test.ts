@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { commands } from '../../../src/manifest/commands';
-import type { AnyReport } from '../../../src/report/reportView';
-import { assertSome, eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { collectMembers } from '#core/health/collectMembers';
+import { commands } from '#manifest/commands';
+import type { AnyReport } from '#report/reportView';
+import { assertSome, eventually } from '#test/support/eventually';
 import { scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { pressButton, shownReport } from '../shownParts';
 import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { commands } from '../../../src/manifest/commands';
-import { extensionId } from '../../../src/manifest/ids';
-import type { ReportView } from '../../../src/report/reportView';
-import { startDemoEtcd } from '../../support/demo/demoEtcd';
-import type { RunningEtcd } from '../../support/etcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { commands } from '#manifest/commands';
+import { extensionId } from '#manifest/ids';
+import type { ReportView } from '#report/reportView';
+import { startDemoEtcd } from '#test/support/demo/demoEtcd';
+import type { RunningEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { closeEditors } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
-import { eventually } from '../../support/eventually';
-import { putTogether } from '../../support/putTogether';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import { eventually } from '#test/support/eventually';
+import { putTogether } from '#test/support/putTogether';
 import { quickPickOf } from '../connections/quickInput';
 import { answering, scriptDialogs } from '../scriptedDialogs';
 import { reportAfter, reportAfterFilter, shownReport } from '../shownParts';

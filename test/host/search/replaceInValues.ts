@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { commands } from '../../../src/manifest/commands';
+import { commands } from '#manifest/commands';
 import { repeatUntilEnd } from '../connections/quickInput';
 import { replaceInWindow, scriptDialogs } from '../scriptedDialogs';
 

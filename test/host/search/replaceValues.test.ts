@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import { commands } from '../../../src/manifest/commands';
-import { keyScheme } from '../../../src/manifest/ids';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import { commands } from '#manifest/commands';
+import { keyScheme } from '#manifest/ids';
 import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
 import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { applyReplacements, replaceInValues } from './replaceInValues';

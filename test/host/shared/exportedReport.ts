@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import { commands } from '../../../src/manifest/commands';
-import { eventually } from '../../support/eventually';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { commands } from '#manifest/commands';
+import { eventually } from '#test/support/eventually';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { scriptDialogs } from '../scriptedDialogs';
 import { pressButton, shownReport } from '../shownParts';
 

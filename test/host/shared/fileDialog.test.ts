@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { showFileDialog } from '../../../src/vscode/shared/dialogs/fileDialog';
+import { showFileDialog } from '#vscode/shared/dialogs/fileDialog';
 import { scriptDialogs } from '../scriptedDialogs';
 
 describe('a file dialog', () => {

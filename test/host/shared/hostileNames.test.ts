@@ -8,28 +8,28 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
-import { detailTexts } from '../../../src/capabilities/keys/shared/objectDetailTexts';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { describeChange } from '../../../src/core/kubernetes/describeChange';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { commandList } from '../../../src/manifest/commandList';
-import { type CommandName, commands } from '../../../src/manifest/commands';
-import { changeWords } from '../../../src/report/changeWords';
-import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
+import { detailTexts } from '#capabilities/keys/shared/objectDetailTexts';
+import { bytesFromText } from '#core/base/bytes';
+import { describeChange } from '#core/kubernetes/describeChange';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { commandList } from '#manifest/commandList';
+import { type CommandName, commands } from '#manifest/commands';
+import { changeWords } from '#report/changeWords';
+import { assertSome, eventually } from '#test/support/eventually';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { skip } from '#test/support/skip';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { skipOnWindows } from '#test/support/windows';
+import { snapshotEntry } from '#vscode/backups/snapshotEntry';
 import {
   createInputBox,
   createQuickPick,
   StatusBarEntry,
   showInputBox,
   showQuickPick,
-} from '../../../src/vscode/shared/dialogs/dialogs';
-import { uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
-import { assertSome, eventually } from '../../support/eventually';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { skip } from '../../support/skip';
-import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
-import { temporaryFolder } from '../../support/temporaryFolder';
-import { skipOnWindows } from '../../support/windows';
+} from '#vscode/shared/dialogs/dialogs';
+import { uriFromKey } from '#vscode/shared/targets/keyUri';
 import { replaceInWindow } from '../scriptedDialogs';
 import { closeEditors, openEditor, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';

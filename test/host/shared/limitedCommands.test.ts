@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { commandList } from '../../../src/manifest/commandList';
-import { type CommandName, commands } from '../../../src/manifest/commands';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { commandList } from '#manifest/commandList';
+import { type CommandName, commands } from '#manifest/commands';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { closeUntilEnd } from '../connections/quickInput';
 import { collectIn, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { closeEditors } from '../testCluster';

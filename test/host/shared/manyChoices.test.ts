@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { ChangeQuestion } from '../../../src/capabilities/clusterChange';
-import { confirmed } from '../../../src/vscode/shared/writes/confirmChange';
+import type { ChangeQuestion } from '#capabilities/clusterChange';
+import { confirmed } from '#vscode/shared/writes/confirmChange';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { answering } from '../scriptedDialogs';
 

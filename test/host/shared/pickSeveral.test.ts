@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { pickSeveral } from '../../../src/vscode/shared/dialogs/pickSeveral';
+import { pickSeveral } from '#vscode/shared/dialogs/pickSeveral';
 import { acceptUntilEnd } from '../connections/quickInput';
 
 describe('choosing several items', () => {

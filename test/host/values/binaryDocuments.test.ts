@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { commands } from '../../../src/manifest/commands';
-import { eventually } from '../../support/eventually';
+import { commands } from '#manifest/commands';
+import { eventually } from '#test/support/eventually';
 import { scriptDialogs } from '../scriptedDialogs';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from '../testCluster';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { commands } from '../../../src/manifest/commands';
-import { settings } from '../../../src/manifest/ids';
-import { eventually } from '../../support/eventually';
+import { commands } from '#manifest/commands';
+import { settings } from '#manifest/ids';
+import { eventually } from '#test/support/eventually';
 import { openEditor, startTestCluster, type TestCluster, untilLens, uriOf, valueText } from '../testCluster';
 
 const hostile = '[x](command:workbench.action.quit) <b>https://example.com';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
 import { statusBarTexts, waitForStatus } from '../shownParts';
 import { closeEditors, lensesOf, openEditor, untilLens, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
-import { assertIncludes, eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import { assertIncludes, eventually } from '#test/support/eventually';
 import { answering } from '../scriptedDialogs';
 import {
   closeEditors,

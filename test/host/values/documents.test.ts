@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
-import { documentFormats, targetFromUri, uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
-import { eventually } from '../../support/eventually';
-import { storedKeys } from '../../support/kubernetesA';
-import { seededRandom } from '../../support/seededRandom';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import { eventually } from '#test/support/eventually';
+import { storedKeys } from '#test/support/kubernetesA';
+import { seededRandom } from '#test/support/seededRandom';
+import { documentFormats, targetFromUri, uriFromKey } from '#vscode/shared/targets/keyUri';
 import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
 import {
   closeEditors,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { commands } from '../../../src/manifest/commands';
-import { watchersOf } from '../../support/etcd/watchers';
-import { assertIncludes, assertSome, eventually } from '../../support/eventually';
+import { commands } from '#manifest/commands';
+import { watchersOf } from '#test/support/etcd/watchers';
+import { assertIncludes, assertSome, eventually } from '#test/support/eventually';
 import { answering } from '../scriptedDialogs';
 import {
   closeEditors,

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import type { JsonObject } from '../../../src/core/kubernetes/json';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { commands } from '../../../src/manifest/commands';
-import { assertIncludes, assertSome, eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import type { JsonObject } from '#core/kubernetes/json';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { commands } from '#manifest/commands';
+import { assertIncludes, assertSome, eventually } from '#test/support/eventually';
 import { answering } from '../scriptedDialogs';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, untilLens, uriOf } from '../testCluster';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
-import { targetFromUri, uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
-import { eventually } from '../../support/eventually';
-import { storedKeys } from '../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import { eventually } from '#test/support/eventually';
+import { storedKeys } from '#test/support/kubernetesA';
+import { targetFromUri, uriFromKey } from '#vscode/shared/targets/keyUri';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString();

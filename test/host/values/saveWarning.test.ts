@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { Memory } from '../../../src/vscode/shared/services';
-import { SaveWarning } from '../../../src/vscode/values/saving/saveWarning';
-import { eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { eventually } from '#test/support/eventually';
+import type { Memory } from '#vscode/shared/services';
+import { SaveWarning } from '#vscode/values/saving/saveWarning';
 import { answering } from '../scriptedDialogs';
 import {
   closeEditors,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { eventually } from '#test/support/eventually';
 import { answering, scriptDialogs } from '../scriptedDialogs';
 import {
   closeEditors,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { commands } from '../../../src/manifest/commands';
-import type { FillView, PutDraft, PutResult, RowsView, WatchView } from '../../../src/protocol/watch';
-import { startEtcd } from '../../support/etcd';
-import { assertSome, eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { commands } from '#manifest/commands';
+import type { FillView, PutDraft, PutResult, RowsView, WatchView } from '#protocol/watch';
+import { startEtcd } from '#test/support/etcd/index';
+import { assertSome, eventually } from '#test/support/eventually';
 import { acceptUntilEnd, closeUntilEnd } from '../connections/quickInput';
 import { answering } from '../scriptedDialogs';
 import { visiblePage } from '../shownParts';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { commands } from '../../../src/manifest/commands';
-import { uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
-import { heldValues } from '../../../src/vscode/shared/values/heldValues';
-import { compareEvent } from '../../../src/vscode/watch/actOnEvent';
-import { type EventEntry, entryOfEvent } from '../../../src/vscode/watch/listEntry';
-import { watchersOf } from '../../support/etcd/watchers';
-import { eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { commands } from '#manifest/commands';
+import { watchersOf } from '#test/support/etcd/watchers';
+import { eventually } from '#test/support/eventually';
+import { uriFromKey } from '#vscode/shared/targets/keyUri';
+import { heldValues } from '#vscode/shared/values/heldValues';
+import { compareEvent } from '#vscode/watch/actOnEvent';
+import { type EventEntry, entryOfEvent } from '#vscode/watch/listEntry';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import { type CapabilityName, capabilities } from '../../../src/capabilities';
-import type { ClusterChange } from '../../../src/capabilities/clusterChange';
-import { clusterSource } from '../../../src/capabilities/source';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { hasCode } from '../../../src/core/base/errors';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { textOfReport } from '../../../src/report/writers/reportText';
-import { applyNow } from '../../support/applyNow';
-import { runCommandLine } from '../../support/commandLine';
-import { withEtcd } from '../../support/etcd';
-import { runToResult } from '../../support/runInTest';
+import type { ClusterChange } from '#capabilities/clusterChange';
+import { type CapabilityName, capabilities } from '#capabilities/index';
+import { clusterSource } from '#capabilities/source';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { textOfReport } from '#report/writers/reportText';
+import { applyNow } from '#test/support/applyNow';
+import { runCommandLine } from '#test/support/commandLine';
+import { withEtcd } from '#test/support/etcd/index';
+import { runToResult } from '#test/support/runInTest';
 
 const newPassword = 'correct-horse';
 const root = { username: 'root', password: 'of-root' };

@@ -4,15 +4,15 @@ import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from '
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
-import { systemdFiles } from '../../../src/capabilities/backups/schedule/backupFiles';
-import { type BackupPlan, schedules } from '../../../src/capabilities/backups/schedule/backupScript';
-import { cronJobFiles } from '../../../src/capabilities/backups/schedule/cronJob';
-import { presentItems } from '../../../src/core/base/collections';
-import { shellWord } from '../../../src/core/base/shellQuoting';
-import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { skip } from '../../support/skip';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { systemdFiles } from '#capabilities/backups/schedule/backupFiles';
+import { type BackupPlan, schedules } from '#capabilities/backups/schedule/backupScript';
+import { cronJobFiles } from '#capabilities/backups/schedule/cronJob';
+import { presentItems } from '#core/base/collections';
+import { shellWord } from '#core/base/shellQuoting';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const run = promisify(execFile);
 

@@ -6,12 +6,12 @@
 import assert from 'node:assert/strict';
 import { cp, readdir, readFile, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
-import { presentItems } from '../../../src/core/base/collections';
-import { hasCode } from '../../../src/core/base/errors';
-import { readDatabaseLayout } from '../../../src/core/snapshot/databaseLayout';
-import { openForReading, openSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import { isCertain, keyClasses, type RebuildAccount } from '../../../src/core/snapshot/rebuildAccount';
-import { rebuildSnapshot } from '../../../src/core/snapshot/rebuildSnapshot';
+import { presentItems } from '#core/base/collections';
+import { hasCode } from '#core/base/errors';
+import { readDatabaseLayout } from '#core/snapshot/databaseLayout';
+import { openForReading, openSnapshot } from '#core/snapshot/openSnapshot';
+import { isCertain, keyClasses, type RebuildAccount } from '#core/snapshot/rebuildAccount';
+import { rebuildSnapshot } from '#core/snapshot/rebuildSnapshot';
 import {
   assertWorks,
   type DeadMember,
@@ -20,12 +20,12 @@ import {
   losePage,
   nameOf,
   recordDeadMember,
-} from '../../support/etcd/deadMember';
-import { fillLogFile } from '../../support/etcd/fillLogFile';
-import { postJson } from '../../support/etcd/randomRequests';
-import { startEtcd } from '../../support/etcd/startEtcd';
-import { type SeededRandom, seededRandom } from '../../support/seededRandom';
-import { temporaryFolder } from '../../support/temporaryFolder';
+} from '#test/support/etcd/deadMember';
+import { fillLogFile } from '#test/support/etcd/fillLogFile';
+import { postJson } from '#test/support/etcd/randomRequests';
+import { startEtcd } from '#test/support/etcd/startEtcd';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const copies = Number(process.env.ETCDSCOPE_DAMAGED_COPIES ?? 20);
 

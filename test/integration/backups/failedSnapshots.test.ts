@@ -4,11 +4,11 @@ import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { BinaryWriter, WireType, writeBytes } from '../../../src/core/etcd/internal/wire';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type SaveProgress, saveSnapshot } from '../../../src/core/operations/saveSnapshot';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { BinaryWriter, WireType, writeBytes } from '#core/etcd/internal/wire';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type SaveProgress, saveSnapshot } from '#core/operations/saveSnapshot';
 import {
   type HostileServer,
   type RunningEtcd,
@@ -16,10 +16,10 @@ import {
   startEtcd,
   startHostileServer,
   withEtcd,
-} from '../../support/etcd';
-import { skip } from '../../support/skip';
-import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
-import { temporaryFolder } from '../../support/temporaryFolder';
+} from '#test/support/etcd/index';
+import { skip } from '#test/support/skip';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const mebibyte = 1024 * 1024;
 const marker = 'original';

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { runCommandLine } from '../../support/commandLine';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { runCommandLine } from '#test/support/commandLine';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const fixtures = join(repositoryRoot, 'test/fixtures/programs');
 

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { runCommandLine } from '../../support/commandLine';
-import { type StartedEtcd, withEtcd } from '../../support/etcd';
-import { fillQuota } from '../../support/etcd/fillQuota';
-import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { runCommandLine } from '#test/support/commandLine';
+import { fillQuota } from '#test/support/etcd/fillQuota';
+import { type StartedEtcd, withEtcd } from '#test/support/etcd/index';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const megabyte = 1_000_000;
 

@@ -5,10 +5,19 @@ import { existsSync } from 'node:fs';
 import { cp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { bytesFromText as bytes } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { describeSnapshot, openSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import { runCommandLine } from '../../support/commandLine';
+import { bytesFromText as bytes } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { describeSnapshot, openSnapshot } from '#core/snapshot/openSnapshot';
+import { runCommandLine } from '#test/support/commandLine';
+import { withoutPagesOf } from '#test/support/etcd/damagedFiles';
+import {
+  assertWorks,
+  type DeadMember,
+  type Keyspace,
+  keysOf,
+  recordDeadMember,
+  withRestored,
+} from '#test/support/etcd/deadMember';
 import {
   etcdVersionUnderTest,
   fillQuota,
@@ -18,20 +27,11 @@ import {
   restoreSnapshot,
   startEtcd,
   withEtcd,
-} from '../../support/etcd';
-import { withoutPagesOf } from '../../support/etcd/damagedFiles';
-import {
-  assertWorks,
-  type DeadMember,
-  type Keyspace,
-  keysOf,
-  recordDeadMember,
-  withRestored,
-} from '../../support/etcd/deadMember';
-import { postJson } from '../../support/etcd/randomRequests';
-import { RegistryRequests } from '../../support/etcd/registryRequests';
-import { seededRandom } from '../../support/seededRandom';
-import { temporaryFolder } from '../../support/temporaryFolder';
+} from '#test/support/etcd/index';
+import { postJson } from '#test/support/etcd/randomRequests';
+import { RegistryRequests } from '#test/support/etcd/registryRequests';
+import { seededRandom } from '#test/support/seededRandom';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('a rebuilt snapshot @newEtcd', function () {
   this.timeout(180_000);

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { latin1FromBytes } from '../../../src/core/base/bytes';
-import { leaseEntry } from '../../../src/core/snapshot/internal/rebuild/writeSnapshot';
-import { runCommandLine } from '../../support/commandLine';
-import { etcdVersionUnderTest, startEtcd } from '../../support/etcd';
-import { withRestored } from '../../support/etcd/deadMember';
-import { type RunningEtcd, restoreSnapshot } from '../../support/etcd/startEtcd';
-import { withEtcd } from '../../support/etcd/withEtcd';
-import { GatewayClient, password } from '../../support/rebuilds/gatewayClient';
-import { judgeRebuilds } from '../../support/rebuilds/judgeRebuilds';
-import { recordCluster } from '../../support/rebuilds/recordCluster';
-import { skip } from '../../support/skip';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { latin1FromBytes } from '#core/base/bytes';
+import { leaseEntry } from '#core/snapshot/internal/rebuild/writeSnapshot';
+import { runCommandLine } from '#test/support/commandLine';
+import { withRestored } from '#test/support/etcd/deadMember';
+import { etcdVersionUnderTest, startEtcd } from '#test/support/etcd/index';
+import { type RunningEtcd, restoreSnapshot } from '#test/support/etcd/startEtcd';
+import { withEtcd } from '#test/support/etcd/withEtcd';
+import { GatewayClient, password } from '#test/support/rebuilds/gatewayClient';
+import { judgeRebuilds } from '#test/support/rebuilds/judgeRebuilds';
+import { recordCluster } from '#test/support/rebuilds/recordCluster';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 type Work = (client: GatewayClient) => Promise<unknown>;
 

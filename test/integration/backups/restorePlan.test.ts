@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import type { ReportView } from '../../../src/report/reportView';
-import { runCommandLine } from '../../support/commandLine';
-import { rejectsWith } from '../../support/etcd/rejectsWith';
-import { type ServiceNodes, startServiceNodes } from '../../support/etcd/serviceNodes';
-import { skip } from '../../support/skip';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import type { ReportView } from '#report/reportView';
+import { runCommandLine } from '#test/support/commandLine';
+import { rejectsWith } from '#test/support/etcd/rejectsWith';
+import { type ServiceNodes, startServiceNodes } from '#test/support/etcd/serviceNodes';
+import { skip } from '#test/support/skip';
 
 const key = bytesFromText('/key');
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { runCommandLine } from '../../support/commandLine';
-import { withEtcd } from '../../support/etcd/withEtcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { runCommandLine } from '#test/support/commandLine';
+import { withEtcd } from '#test/support/etcd/withEtcd';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('the digest of a large snapshot', () => {
   it('is not checked for one key, which the answer says, but for an export and for JSON @slow', async () => {

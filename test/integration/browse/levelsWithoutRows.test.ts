@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
-import { withEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { startTcpProxy } from '../../support/tcpProxy';
-import { FakeConnections } from '../../unit/browse/fakeConnections';
-import { rowTexts } from '../../unit/browse/treeText';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { withEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { startTcpProxy } from '#test/support/tcpProxy';
+import { FakeConnections } from '#test/unit/browse/fakeConnections';
+import { rowTexts } from '#test/unit/browse/treeText';
+import { KeyspaceModel } from '#vscode/browse/keyspaceModel';
 
 /** The tree of a real cluster as VS Code shows it. The checks of its connection never find anything. */
 class ShownTree {

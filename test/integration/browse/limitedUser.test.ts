@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
-import { searchKeys } from '../../../src/core/keyspace/searchKeys';
-import { ConnectionTree } from '../../../src/vscode/browse/connectionTree';
-import { locateRow } from '../../../src/vscode/browse/locateRow';
-import type { ConnectionNode, LevelNode, ParentNode } from '../../../src/vscode/browse/treeNode';
-import { type RunningEtcd, rejectsWith, type StartedEtcd, withEtcd } from '../../support/etcd';
-import { rowText } from '../../unit/browse/treeText';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { keyText } from '#core/keyspace/keyText';
+import { ReadableKeyspace } from '#core/keyspace/readableKeyspace';
+import { searchKeys } from '#core/keyspace/searchKeys';
+import { type RunningEtcd, rejectsWith, type StartedEtcd, withEtcd } from '#test/support/etcd/index';
+import { rowText } from '#test/unit/browse/treeText';
+import { ConnectionTree } from '#vscode/browse/connectionTree';
+import { locateRow } from '#vscode/browse/locateRow';
+import type { ConnectionNode, LevelNode, ParentNode } from '#vscode/browse/treeNode';
 
 const rootPassword = 'root-password';
 const root: ConnectionNode = { kind: 'connection', connectionId: 'a', disconnects: 0 };

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, compareBytes, startsWithBytes } from '../../../src/core/base/bytes';
-import { hasCode } from '../../../src/core/base/errors';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { countKeys, sampleKeys } from '../../../src/core/keyspace/countKeys';
-import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { type LevelPage, type ListLevelOptions, listLevel } from '../../../src/core/keyspace/listLevel';
-import { searchKeys } from '../../../src/core/keyspace/searchKeys';
-import { walkKeys } from '../../../src/core/keyspace/walkKeys';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { MemoryReader } from '../../support/memoryReader';
+import { bytesFromText, compareBytes, startsWithBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { countKeys, sampleKeys } from '#core/keyspace/countKeys';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import { type LevelPage, type ListLevelOptions, listLevel } from '#core/keyspace/listLevel';
+import { searchKeys } from '#core/keyspace/searchKeys';
+import { walkKeys } from '#core/keyspace/walkKeys';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const nothing = new Uint8Array(0);
 

@@ -1,14 +1,14 @@
 /** When rows stop being live, and how they say so. What they contain: liveTree.test.ts and liveTable.test.ts. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText as bytes } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { type Freshness, LiveRows } from '../../../src/core/etcd/liveRows';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { withEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { startTcpProxy } from '../../support/tcpProxy';
+import { bytesFromText as bytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { type Freshness, LiveRows } from '#core/etcd/liveRows';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { withEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { startTcpProxy } from '#test/support/tcpProxy';
 
 describe('live rows', function () {
   this.timeout(120_000);

@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { latin1FromBytes, textFromBytes } from '../../../src/core/base/bytes';
-import { presentItems } from '../../../src/core/base/collections';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { NamespaceLayout } from '../../../src/vscode/browse/byNamespace/namespaceLayout';
-import { pollInterval } from '../../../src/vscode/browse/live/levelPoller';
-import type { ParentNode, TreeNode } from '../../../src/vscode/browse/treeNode';
-import { type RunningEtcd, startEtcd, withEtcd } from '../../support/etcd';
-import { watchersOf } from '../../support/etcd/watchers';
-import { eventually } from '../../support/eventually';
-import { type SeededRandom, seededRandom } from '../../support/seededRandom';
-import { sourceOver } from '../../support/sources';
-import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
-import { ShownTree } from '../../unit/browse/shownTree';
+import { latin1FromBytes, textFromBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd, withEtcd } from '#test/support/etcd/index';
+import { watchersOf } from '#test/support/etcd/watchers';
+import { eventually } from '#test/support/eventually';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
+import { sourceOver } from '#test/support/sources';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
+import { ShownTree } from '#test/unit/browse/shownTree';
+import { NamespaceLayout } from '#vscode/browse/byNamespace/namespaceLayout';
+import { pollInterval } from '#vscode/browse/live/levelPoller';
+import type { ParentNode, TreeNode } from '#vscode/browse/treeNode';
 
 const lab = { id: 'a', name: 'a', endpoints: [] };
 

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import type { RangeRequest } from '../../../src/core/base/keyValue';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
-import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
-import { LevelPoller, pollInterval } from '../../../src/vscode/browse/live/levelPoller';
-import type { ParentNode, TreeNode } from '../../../src/vscode/browse/treeNode';
-import { TreePublisher } from '../../../src/vscode/browse/treePublisher';
-import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
-import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
-import { FakeConnections } from '../../unit/browse/fakeConnections';
-import { directoryAt, rowText } from '../../unit/browse/treeText';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import type { RangeRequest } from '#core/base/keyValue';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/startEtcd';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
+import { FakeConnections } from '#test/unit/browse/fakeConnections';
+import { directoryAt, rowText } from '#test/unit/browse/treeText';
+import { KeyspaceModel } from '#vscode/browse/keyspaceModel';
+import { LevelPoller, pollInterval } from '#vscode/browse/live/levelPoller';
+import type { ParentNode, TreeNode } from '#vscode/browse/treeNode';
+import { TreePublisher } from '#vscode/browse/treePublisher';
 
 describe('a polled tree, far from its cluster', function () {
   this.timeout(60_000);

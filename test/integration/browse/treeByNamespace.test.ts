@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { NamespaceLayout } from '../../../src/vscode/browse/byNamespace/namespaceLayout';
-import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
-import { locateRow } from '../../../src/vscode/browse/locateRow';
-import { type GroupNode, isParentNode, isTreeNode, type TreeNode } from '../../../src/vscode/browse/treeNode';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { storedKeys } from '../../support/kubernetesA';
-import { FakeConnections } from '../../unit/browse/fakeConnections';
-import { rowText } from '../../unit/browse/treeText';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { keyText } from '#core/keyspace/keyText';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { storedKeys } from '#test/support/kubernetesA';
+import { FakeConnections } from '#test/unit/browse/fakeConnections';
+import { rowText } from '#test/unit/browse/treeText';
+import { NamespaceLayout } from '#vscode/browse/byNamespace/namespaceLayout';
+import { KeyspaceModel } from '#vscode/browse/keyspaceModel';
+import { locateRow } from '#vscode/browse/locateRow';
+import { type GroupNode, isParentNode, isTreeNode, type TreeNode } from '#vscode/browse/treeNode';
 
 const bytes = bytesFromText;
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { recordedSnapshot } from '../../support/kubectlTables';
-import { startTcpProxy } from '../../support/tcpProxy';
+import { ended, runCommandLine, startCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { recordedSnapshot } from '#test/support/kubectlTables';
+import { startTcpProxy } from '#test/support/tcpProxy';
 
 describe('get --watch', function () {
   this.timeout(60_000);

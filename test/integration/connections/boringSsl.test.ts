@@ -6,11 +6,11 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { createHandshakeOptions } from '../../../src/core/etcd/connectTls';
-import { ended } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { desktopCases } from '../../support/etcd/desktopCertificates';
-import { debianFolders, orSkip } from '../../support/reach/debianPrograms';
+import { createHandshakeOptions } from '#core/etcd/connectTls';
+import { ended } from '#test/support/commandLine';
+import { desktopCases } from '#test/support/etcd/desktopCertificates';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { debianFolders, orSkip } from '#test/support/reach/debianPrograms';
 
 describe('A handshake with BoringSSL', () => {
   let client: string;

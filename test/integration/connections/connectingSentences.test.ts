@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { isEtcdscopeError } from '../../../src/core/base/errors';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import type { TlsOptions } from '../../../src/core/etcd/tlsOptions';
-import { errorTexts } from '../../../src/report/errors/allErrorTexts';
-import { errorSubject } from '../../../src/report/errors/errorSubject';
-import type { Connection } from '../../../src/vscode/shared/connections/connection';
-import { type StartEtcdOptions, startEtcd, type TestCertificates } from '../../support/etcd';
+import { isEtcdscopeError } from '#core/base/errors';
+import { openEtcd } from '#core/etcd/openEtcd';
+import type { TlsOptions } from '#core/etcd/tlsOptions';
+import { errorTexts } from '#report/errors/allErrorTexts';
+import { errorSubject } from '#report/errors/errorSubject';
+import { type StartEtcdOptions, startEtcd, type TestCertificates } from '#test/support/etcd/index';
+import type { Connection } from '#vscode/shared/connections/connection';
 
 interface Mistake {
   readonly title: string;

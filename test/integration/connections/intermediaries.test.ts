@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { applyChanges } from '../../../src/core/writes/applyChanges';
-import { runCommandLine } from '../../support/commandLine';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { collectFacts } from '#core/health/collectFacts';
+import { collectMembers } from '#core/health/collectMembers';
+import { applyChanges } from '#core/writes/applyChanges';
+import { runCommandLine } from '#test/support/commandLine';
 import {
   freePorts,
   type RunningEtcd,
@@ -16,9 +16,9 @@ import {
   startEtcd,
   startProxy,
   withEtcd,
-} from '../../support/etcd';
-import { assertIncludes, eventually } from '../../support/eventually';
-import { temporaryFolder } from '../../support/temporaryFolder';
+} from '#test/support/etcd/index';
+import { assertIncludes, eventually } from '#test/support/eventually';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 async function answer(endpoint: string, ...args: string[]): Promise<string> {
   const { stdout, stderr } = await runCommandLine([...args, `--endpoints=${endpoint}`]);

@@ -1,9 +1,9 @@
-import { parseEndpoints } from '../../../src/core/etcd/endpoint';
-import { HttpReader } from '../../../src/core/etcd/internal/members/httpGet';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { authorityShape, issueCertificate, serverShape } from '../../support/etcd/issueCertificate';
-import { rejectsWith } from '../../support/etcd/rejectsWith';
-import { withEtcd } from '../../support/etcd/withEtcd';
+import { parseEndpoints } from '#core/etcd/endpoint';
+import { HttpReader } from '#core/etcd/internal/members/httpGet';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { authorityShape, issueCertificate, serverShape } from '#test/support/etcd/issueCertificate';
+import { rejectsWith } from '#test/support/etcd/rejectsWith';
+import { withEtcd } from '#test/support/etcd/withEtcd';
 
 describe('a server with TLS 1.2 whose certificate is that of a CA', () => {
   it('is refused for its key usage, over gRPC and over HTTP', () =>

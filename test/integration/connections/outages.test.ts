@@ -1,13 +1,13 @@
 /** How a connection follows its cluster through an outage. What the tree shows then: test/e2e/outage.test.ts. */
 import assert from 'node:assert/strict';
-import type { EtcdscopeError } from '../../../src/core/base/errors';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
-import { createOpenConnection } from '../../../src/sources/openConnection';
-import type { Connection } from '../../../src/vscode/shared/connections/connection';
-import { ConnectionManager } from '../../../src/vscode/shared/connections/connectionManager';
-import { type RunningEtcd, withEtcd } from '../../support/etcd';
-import { assertSome, eventually } from '../../support/eventually';
+import type { EtcdscopeError } from '#core/base/errors';
+import { openEtcd } from '#core/etcd/openEtcd';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { createOpenConnection } from '#sources/openConnection';
+import { type RunningEtcd, withEtcd } from '#test/support/etcd/index';
+import { assertSome, eventually } from '#test/support/eventually';
+import type { Connection } from '#vscode/shared/connections/connection';
+import { ConnectionManager } from '#vscode/shared/connections/connectionManager';
 
 const id = 'a';
 

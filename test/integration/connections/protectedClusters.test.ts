@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { runCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { withMcpServer } from '../../support/mcpClient';
-import { skip } from '../../support/skip';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { runCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { withMcpServer } from '#test/support/mcpClient';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('the protection of a cluster', function () {
   this.timeout(120_000);

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import dns from 'node:dns/promises';
 import { writeFile } from 'node:fs/promises';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
-import { openClusterSource } from '../../../src/sources/openCluster';
-import { grantWriter } from '../../../src/sources/protection/admitChange';
-import { decideProtection } from '../../../src/sources/protection/decideProtection';
-import { membershipOf } from '../../../src/sources/protection/matchCluster';
-import { type DisturbedCluster, startDisturbedCluster } from '../../support/disturbedCluster';
-import { rejectsWith } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { withMcpServer } from '../../support/mcpClient';
-import { undoAtEnd } from '../../support/undoAtEnd';
+import { openEtcd } from '#core/etcd/openEtcd';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { openClusterSource } from '#sources/openCluster';
+import { grantWriter } from '#sources/protection/admitChange';
+import { decideProtection } from '#sources/protection/decideProtection';
+import { membershipOf } from '#sources/protection/matchCluster';
+import { type DisturbedCluster, startDisturbedCluster } from '#test/support/disturbedCluster';
+import { rejectsWith } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { withMcpServer } from '#test/support/mcpClient';
+import { undoAtEnd } from '#test/support/undoAtEnd';
 
 const lateMembers = { method: 'Cluster/MemberList', failure: 'timeout' } as const;
 /** Nothing connects to it. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openRootShell } from '../../../src/sources/tunnels/rootShell';
-import type { SudoPasswords, SudoQuestion } from '../../../src/sources/tunnels/sudoPasswords';
-import { rejectsWith } from '../../support/etcd/rejectsWith';
-import { eventually } from '../../support/eventually';
-import { orSkip } from '../../support/reach/debianPrograms';
-import { placeSudoLookalike, type SshServer, startSshServer } from '../../support/reach/sshServer';
+import { openRootShell } from '#sources/tunnels/rootShell';
+import type { SudoPasswords, SudoQuestion } from '#sources/tunnels/sudoPasswords';
+import { rejectsWith } from '#test/support/etcd/rejectsWith';
+import { eventually } from '#test/support/eventually';
+import { orSkip } from '#test/support/reach/debianPrograms';
+import { placeSudoLookalike, type SshServer, startSshServer } from '#test/support/reach/sshServer';
 
 const password = 'echo leaked';
 

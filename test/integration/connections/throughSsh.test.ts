@@ -5,32 +5,32 @@ import { existsSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readdir, stat, symlink, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdscopeError, isEtcdscopeError, isOutage } from '../../../src/core/base/errors';
-import { parseEndpoints } from '../../../src/core/etcd/endpoint';
-import type { EtcdReader } from '../../../src/core/etcd/etcdReader';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { watchKeys } from '../../../src/core/etcd/watchKeys';
-import { writerKey } from '../../../src/core/etcd/writerKey';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { listLevel } from '../../../src/core/keyspace/listLevel';
-import { allDistributions } from '../../../src/core/nodes/distributions';
-import { saveSnapshot } from '../../../src/core/operations/saveSnapshot';
-import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
-import { openClusterSource } from '../../../src/sources/openCluster';
-import { createOpenConnection } from '../../../src/sources/openConnection';
-import type { SshQuestion } from '../../../src/sources/tunnels/askpass';
-import { fetchLog } from '../../../src/sources/tunnels/fetchLog';
-import { connectionThroughSsh } from '../../../src/sources/tunnels/foundConnection';
-import { findOnHost, readOnHost } from '../../../src/sources/tunnels/nodeFinder';
-import type { RemoteCredentials } from '../../../src/sources/tunnels/openRemote';
-import { sshForwarder } from '../../../src/sources/tunnels/ssh';
-import type { ProgramTools } from '../../../src/sources/tunnels/tunnelPrograms';
-import { Tunnels } from '../../../src/sources/tunnels/tunnels';
-import { type Environment, runCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually, retryWhile } from '../../support/eventually';
-import { orSkip, runningProcesses } from '../../support/reach/debianPrograms';
+import { bytesFromText } from '#core/base/bytes';
+import { type EtcdscopeError, isEtcdscopeError, isOutage } from '#core/base/errors';
+import { parseEndpoints } from '#core/etcd/endpoint';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { watchKeys } from '#core/etcd/watchKeys';
+import { writerKey } from '#core/etcd/writerKey';
+import { collectMembers } from '#core/health/collectMembers';
+import { listLevel } from '#core/keyspace/listLevel';
+import { allDistributions } from '#core/nodes/distributions';
+import { saveSnapshot } from '#core/operations/saveSnapshot';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { openClusterSource } from '#sources/openCluster';
+import { createOpenConnection } from '#sources/openConnection';
+import type { SshQuestion } from '#sources/tunnels/askpass';
+import { fetchLog } from '#sources/tunnels/fetchLog';
+import { connectionThroughSsh } from '#sources/tunnels/foundConnection';
+import { findOnHost, readOnHost } from '#sources/tunnels/nodeFinder';
+import type { RemoteCredentials } from '#sources/tunnels/openRemote';
+import { sshForwarder } from '#sources/tunnels/ssh';
+import type { ProgramTools } from '#sources/tunnels/tunnelPrograms';
+import { Tunnels } from '#sources/tunnels/tunnels';
+import { type Environment, runCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually, retryWhile } from '#test/support/eventually';
+import { orSkip, runningProcesses } from '#test/support/reach/debianPrograms';
 import {
   behindSsh,
   hiddenHost,
@@ -41,8 +41,8 @@ import {
   sshPassphrase,
   startApiServerLookalike,
   startSshServer,
-} from '../../support/reach/sshServer';
-import { temporaryFolder } from '../../support/temporaryFolder';
+} from '#test/support/reach/sshServer';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const { signal } = new AbortController();
 const patient = { timeoutMilliseconds: 30_000 };

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { cp, open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { hasCode } from '../../../src/core/base/errors';
-import { readDataDirectory } from '../../../src/core/diagnosis/internal/files/dataDirectory';
-import { runCommandLine } from '../../support/commandLine';
-import { withoutPagesOf } from '../../support/etcd/damagedFiles';
-import { fillLogFile } from '../../support/etcd/fillLogFile';
-import { type ServiceNodes, startServiceNodes } from '../../support/etcd/serviceNodes';
-import { type StartedEtcd, withEtcd } from '../../support/etcd/withEtcd';
-import { eventually } from '../../support/eventually';
-import { run } from '../../support/processes';
-import { skip } from '../../support/skip';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { readDataDirectory } from '#core/diagnosis/internal/files/dataDirectory';
+import { runCommandLine } from '#test/support/commandLine';
+import { withoutPagesOf } from '#test/support/etcd/damagedFiles';
+import { fillLogFile } from '#test/support/etcd/fillLogFile';
+import { type ServiceNodes, startServiceNodes } from '#test/support/etcd/serviceNodes';
+import { type StartedEtcd, withEtcd } from '#test/support/etcd/withEtcd';
+import { eventually } from '#test/support/eventually';
+import { run } from '#test/support/processes';
+import { skip } from '#test/support/skip';
 
 describe('the verdict on a data directory @newEtcd @slow', function () {
   this.timeout(180_000);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runCommandLine } from '../../support/commandLine';
-import { withEtcd } from '../../support/etcd';
-import type { EtcdMember } from '../../support/etcd/member';
-import { onceConnected } from '../../support/etcd/startEtcd';
-import { eventually } from '../../support/eventually';
+import { runCommandLine } from '#test/support/commandLine';
+import { withEtcd } from '#test/support/etcd/index';
+import type { EtcdMember } from '#test/support/etcd/member';
+import { onceConnected } from '#test/support/etcd/startEtcd';
+import { eventually } from '#test/support/eventually';
 
 const value = 'the value as it was written';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { askGoneMachine, type MachineAnswer } from '../../../src/core/repair/goneMachines';
-import { askPort, askSsh } from '../../../src/sources/nodes/askMachine';
-import { freePorts } from '../../support/etcd';
-import { orSkip } from '../../support/reach/debianPrograms';
-import { startSshServer } from '../../support/reach/sshServer';
+import { askGoneMachine, type MachineAnswer } from '#core/repair/goneMachines';
+import { askPort, askSsh } from '#sources/nodes/askMachine';
+import { freePorts } from '#test/support/etcd/index';
+import { orSkip } from '#test/support/reach/debianPrograms';
+import { startSshServer } from '#test/support/reach/sshServer';
 
 const { signal } = new AbortController();
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
-import { readProfile } from '../../../src/sources/nodes/readProfile';
-import { runProbe } from '../../../src/sources/nodes/runProbe';
-import { skip } from '../../support/skip';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { readProfile } from '#sources/nodes/readProfile';
+import { runProbe } from '#sources/nodes/runProbe';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const unit = '[Service]\nExecStart=/usr/bin/etcd --name=member --listen-client-urls=http://127.0.0.1:2379';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { listReadingCommands } from '../../support/readingCommands';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { runCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { listReadingCommands } from '#test/support/readingCommands';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('what reading leaves in the log of a member with TLS @slow', function () {
   this.timeout(300_000);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { withEtcd } from '../../support/etcd/withEtcd';
-import { diagnoseTexts } from '../../support/troubleCases';
+import { withEtcd } from '#test/support/etcd/withEtcd';
+import { diagnoseTexts } from '#test/support/troubleCases';
 
 describe('the diagnosis of what a client has logged @slow @oldEtcd', () => {
   const subjectsOf = async (log: string) => (await diagnoseTexts({ log })).causes.map(({ subject }) => subject).join();

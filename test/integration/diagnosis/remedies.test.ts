@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
-import { freePorts } from '../../support/etcd';
-import { type ServiceNode, type ServiceNodes, startServiceNodes } from '../../support/etcd/serviceNodes';
-import { eventually } from '../../support/eventually';
-import { skip } from '../../support/skip';
+import { ended, runCommandLine, startCommandLine } from '#test/support/commandLine';
+import { freePorts } from '#test/support/etcd/index';
+import { type ServiceNode, type ServiceNodes, startServiceNodes } from '#test/support/etcd/serviceNodes';
+import { eventually } from '#test/support/eventually';
+import { skip } from '#test/support/skip';
 
 describe('the commands of a diagnosis, run as they are printed @newEtcd', function () {
   this.timeout(180_000);

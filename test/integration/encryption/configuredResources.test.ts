@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { auditCapability } from '../../../src/capabilities/encryption';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { encryptAtRest } from '../../../src/core/encryption/encryptAtRest';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { runCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { runToAnswer } from '../../support/runInTest';
-import { sourceOver } from '../../support/sources';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { auditCapability } from '#capabilities/encryption/index';
+import { bytesFromText } from '#core/base/bytes';
+import { encryptAtRest } from '#core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { runCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { runToAnswer } from '#test/support/runInTest';
+import { sourceOver } from '#test/support/sources';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const aescbc = { aescbc: { keys: [{ name: 'one', secret: Buffer.alloc(32, 1).toString('base64') }] } };
 const identity = { identity: {} };

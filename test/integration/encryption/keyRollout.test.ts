@@ -1,20 +1,17 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { inspect } from 'node:util';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import {
-  createEncryptionConfiguration,
-  type KmsPlugin,
-} from '../../../src/core/encryption/createEncryptionConfiguration';
-import { type KmsEncrypt, sealAtRest } from '../../../src/core/encryption/encryptAtRest';
-import type { EncryptionConfiguration } from '../../../src/core/encryption/encryptionConfiguration';
-import { followKeyUse, type KeyUseReport } from '../../../src/core/encryption/keyUse';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
-import { namesOfKey, nextRolloutFile } from '../../../src/core/encryption/rolloutStage';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { createEncryptionConfiguration, type KmsPlugin } from '#core/encryption/createEncryptionConfiguration';
+import { type KmsEncrypt, sealAtRest } from '#core/encryption/encryptAtRest';
+import type { EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
+import { followKeyUse, type KeyUseReport } from '#core/encryption/keyUse';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import { namesOfKey, nextRolloutFile } from '#core/encryption/rolloutStage';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
 
 const secrets = 300;
 const keyOf = (index: number) => bytesFromText(`/registry/secrets/shop/secret-${index}`);

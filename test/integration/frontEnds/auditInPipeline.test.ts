@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { createEncryptionConfiguration } from '../../../src/core/encryption/createEncryptionConfiguration';
-import { encryptAtRest } from '../../../src/core/encryption/encryptAtRest';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
-import { type Ended, type Environment, runCommandLine } from '../../support/commandLine';
-import { withEtcd } from '../../support/etcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { createEncryptionConfiguration } from '#core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '#core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import { type Ended, type Environment, runCommandLine } from '#test/support/commandLine';
+import { withEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');
 

@@ -5,28 +5,28 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { AnyCapability } from '../../../src/capabilities/capability';
-import type { Source } from '../../../src/capabilities/source';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { hasCode } from '../../../src/core/base/errors';
-import { writerKey } from '../../../src/core/etcd/writerKey';
-import { saveSnapshot } from '../../../src/core/operations/saveSnapshot';
-import { sourceKind } from '../../../src/report/connectionConfiguration';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { gatherDiagnostics } from '../../../src/sources/diagnostics';
-import { withSurvivingFiles } from '../../../src/sources/files/openSurvivingFiles';
-import { openClusterSource } from '../../../src/sources/openCluster';
-import { openFileSource } from '../../../src/sources/openFileSource';
-import { startEtcd } from '../../support/etcd';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { runToAnswer } from '../../support/runInTest';
-import { temporaryFolder } from '../../support/temporaryFolder';
-import { troubleSample } from '../../support/troubleCases';
+import type { AnyCapability } from '#capabilities/capability';
+import type { Source } from '#capabilities/source';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { writerKey } from '#core/etcd/writerKey';
+import { saveSnapshot } from '#core/operations/saveSnapshot';
+import { sourceKind } from '#report/connectionConfiguration';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { gatherDiagnostics } from '#sources/diagnostics/index';
+import { withSurvivingFiles } from '#sources/files/openSurvivingFiles';
+import { openClusterSource } from '#sources/openCluster';
+import { openFileSource } from '#sources/openFileSource';
+import { startEtcd } from '#test/support/etcd/index';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { runToAnswer } from '#test/support/runInTest';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { troubleSample } from '#test/support/troubleCases';
 
 // The bundle, which has nothing but Node's own modules outside.
 const { capabilities, capabilityNames } = createRequire(__filename)(
   join(repositoryRoot, 'dist/capabilities.cjs'),
-) as typeof import('../../../src/capabilities');
+) as typeof import('#capabilities/index');
 
 const password = 'correct-horse';
 const objects = {

@@ -8,13 +8,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { parseXml } from '@rgrove/parse-xml';
 import { parse, parseAllDocuments } from 'yaml';
-import { type CapabilityName, capabilities } from '../../../src/capabilities';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { countKeys } from '../../../src/core/keyspace/countKeys';
-import { readKey } from '../../../src/core/keyspace/readKey';
-import { openFileSource } from '../../../src/sources/openFileSource';
+import { type CapabilityName, capabilities } from '#capabilities/index';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { countKeys } from '#core/keyspace/countKeys';
+import { readKey } from '#core/keyspace/readKey';
+import { openFileSource } from '#sources/openFileSource';
 import {
   commandLinePath,
   type Environment,
@@ -22,13 +22,13 @@ import {
   plainEnvironment,
   runCommandLine,
   startCommandLine,
-} from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { putStoredKeys, truthFiles } from '../../support/kubernetesA';
-import { putTogether } from '../../support/putTogether';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { runToAnswer } from '../../support/runInTest';
-import { temporaryFolder } from '../../support/temporaryFolder';
+} from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { putStoredKeys, truthFiles } from '#test/support/kubernetesA';
+import { putTogether } from '#test/support/putTogether';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { runToAnswer } from '#test/support/runInTest';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const incident = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`);
 const sample = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');

@@ -11,14 +11,14 @@ import {
   plainEnvironment,
   runCommandLine,
   startCommandLine,
-} from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { withMcpServer } from '../../support/mcpClient';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { skip } from '../../support/skip';
-import { temporaryFolder } from '../../support/temporaryFolder';
-import { skipOnWindows } from '../../support/windows';
+} from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { withMcpServer } from '#test/support/mcpClient';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { skipOnWindows } from '#test/support/windows';
 
 describe('the files of the command line', function () {
   this.timeout(120_000);

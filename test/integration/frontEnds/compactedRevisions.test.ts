@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { runCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { runCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 
 describe('the last value of a key before a compaction', function () {
   this.timeout(120_000);

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
-import { openDetails } from '../../../src/capabilities/keys/shared/objectDetails';
-import { detailTexts } from '../../../src/capabilities/keys/shared/objectDetailTexts';
-import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { currentRevision, readKey } from '../../../src/core/keyspace/readKey';
-import { runCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { withMcpServer } from '../../support/mcpClient';
-import { type SealedValues, sealedValues } from '../../support/sealedValues';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { openDetails } from '#capabilities/keys/shared/objectDetails';
+import { detailTexts } from '#capabilities/keys/shared/objectDetailTexts';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { currentRevision, readKey } from '#core/keyspace/readKey';
+import { runCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { withMcpServer } from '#test/support/mcpClient';
+import { type SealedValues, sealedValues } from '#test/support/sealedValues';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const path = '/registry/deployments/shop/web';
 const key = bytesFromText(path);

@@ -4,16 +4,16 @@
  */
 
 import assert from 'node:assert/strict';
-import { capabilities, capabilityNames } from '../../../src/capabilities';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { capabilities, capabilityNames } from '#capabilities/index';
+import { openEtcd } from '#core/etcd/openEtcd';
 import {
   type Disturbance,
   type DisturbedCluster,
   type ObservedRun,
   startDisturbedCluster,
-} from '../../support/disturbedCluster';
-import { putStoredKeys } from '../../support/kubernetesA';
-import { listReadingCommands } from '../../support/readingCommands';
+} from '#test/support/disturbedCluster';
+import { putStoredKeys } from '#test/support/kubernetesA';
+import { listReadingCommands } from '#test/support/readingCommands';
 
 const lease = 'abc';
 

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { capabilities, capabilityNames } from '../../../src/capabilities';
-import { examples } from '../../../src/cli/help';
-import { presentItems } from '../../../src/core/base/collections';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
-import { startEtcd } from '../../support/etcd/startEtcd';
-import { putStoredKeys } from '../../support/kubernetesA';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { temporaryFolder } from '../../support/temporaryFolder';
-import { troubleSample } from '../../support/troubleCases';
+import { capabilities, capabilityNames } from '#capabilities/index';
+import { examples } from '#cli/help';
+import { presentItems } from '#core/base/collections';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { ended, runCommandLine, startCommandLine } from '#test/support/commandLine';
+import { startEtcd } from '#test/support/etcd/startEtcd';
+import { putStoredKeys } from '#test/support/kubernetesA';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { troubleSample } from '#test/support/troubleCases';
 
 describe('the help of the command line', () => {
   it('fits one screen, and has two examples for each command', async () => {

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { utimes } from 'node:fs/promises';
 import { join } from 'node:path';
-import { detailsOfValue } from '../../../src/capabilities/keys/shared/objectDetails';
-import { bytesFromText, indexOfBytes } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { runCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { storedKeys } from '../../support/kubernetesA';
-import { type AskAgent, withMcpServer } from '../../support/mcpClient';
-import { sealedValues } from '../../support/sealedValues';
-import { podKey, podValue } from '../../support/storedPods';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { detailsOfValue } from '#capabilities/keys/shared/objectDetails';
+import { bytesFromText, indexOfBytes } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { keyText } from '#core/keyspace/keyText';
+import { runCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { storedKeys } from '#test/support/kubernetesA';
+import { type AskAgent, withMcpServer } from '#test/support/mcpClient';
+import { sealedValues } from '#test/support/sealedValues';
+import { podKey, podValue } from '#test/support/storedPods';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const headlineOf = (answer: string) => answer.split('\n').find(line => /^[✓✕▲ℹi•] /.test(line)) ?? answer;
 

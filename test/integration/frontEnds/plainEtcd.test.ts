@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { recordedSnapshot } from '../../support/kubectlTables';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { ended, runCommandLine, startCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { recordedSnapshot } from '#test/support/kubectlTables';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('the command line in the place of etcdctl', function () {
   this.timeout(120_000);

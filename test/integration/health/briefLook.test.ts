@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { collectMembers } from '#core/health/collectMembers';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { ClusterWatch } from '#vscode/health/dashboard/clusterWatch';
 
 describe('looking at members every few seconds @newEtcd', () => {
   let etcd: RunningEtcd;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { loadOf, loadReport } from '../../../src/capabilities/health/load/loadView';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { startMeasuringLoad } from '../../../src/core/health/measureLoad';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { startEtcd } from '../../support/etcd';
+import { loadOf, loadReport } from '#capabilities/health/load/loadView';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { startMeasuringLoad } from '#core/health/measureLoad';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { startEtcd } from '#test/support/etcd/index';
 
 describe('the load of a cluster @newEtcd', () => {
   it('shows a client that lists everything as Range calls and bytes sent, next to the keys that are written most', async () => {

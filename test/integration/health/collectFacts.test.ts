@@ -4,15 +4,21 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Etcd3 } from 'etcd3';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { Deadline } from '../../../src/core/health/deadline';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { findRevisionGap } from '../../../src/core/health/hashMembers';
-import type { HealthFacts } from '../../../src/core/health/healthFacts';
-import type { HealthCheck } from '../../../src/core/health/healthReport';
-import { type EtcdMember, isEtcdUnderTest, type RunningEtcd, startFailingProxy, withEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { collectFacts } from '#core/health/collectFacts';
+import { collectMembers } from '#core/health/collectMembers';
+import { Deadline } from '#core/health/deadline';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import { findRevisionGap } from '#core/health/hashMembers';
+import type { HealthFacts } from '#core/health/healthFacts';
+import type { HealthCheck } from '#core/health/healthReport';
+import {
+  type EtcdMember,
+  isEtcdUnderTest,
+  type RunningEtcd,
+  startFailingProxy,
+  withEtcd,
+} from '#test/support/etcd/index';
 
 const bytes = bytesFromText;
 const rootPassword = 'root-password';

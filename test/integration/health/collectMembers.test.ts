@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { connect as connectTcp, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
-import { problemText } from '../../../src/report/errors/problemText';
-import { type EtcdMember, type RunningEtcd, startHostileServer, withEtcd } from '../../support/etcd';
-import { freePorts } from '../../support/etcd/freePorts';
-import { eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { collectMembers } from '#core/health/collectMembers';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import { problemText } from '#report/errors/problemText';
+import { freePorts } from '#test/support/etcd/freePorts';
+import { type EtcdMember, type RunningEtcd, startHostileServer, withEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
 
 const bytes = bytesFromText;
 

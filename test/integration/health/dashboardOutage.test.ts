@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClusterView, clusterView } from '../../../src/capabilities/health/members/dashboardView';
-import type { ViewContext } from '../../../src/capabilities/health/members/viewContext';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { thresholdsWith } from '../../../src/core/health/thresholds';
-import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';
-import { type EtcdMember, withEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import { type ClusterView, clusterView } from '#capabilities/health/members/dashboardView';
+import type { ViewContext } from '#capabilities/health/members/viewContext';
+import { collectFacts } from '#core/health/collectFacts';
+import { collectMembers } from '#core/health/collectMembers';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import { thresholdsWith } from '#core/health/thresholds';
+import { type EtcdMember, withEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { ClusterWatch } from '#vscode/health/dashboard/clusterWatch';
 
 const interval = 200;
 

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import type { HealthReport } from '../../../src/core/health/healthReport';
-import { Sampling } from '../../../src/core/health/internal/kubernetes/sampling';
-import { type Production, startProduction } from '../../support/production/startProduction';
-import { startTcpProxy } from '../../support/tcpProxy';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { collectFacts } from '#core/health/collectFacts';
+import { collectMembers } from '#core/health/collectMembers';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { HealthReport } from '#core/health/healthReport';
+import { Sampling } from '#core/health/internal/kubernetes/sampling';
+import { type Production, startProduction } from '#test/support/production/startProduction';
+import { startTcpProxy } from '#test/support/tcpProxy';
 
 describe('the health of a busy cluster that is far away', function () {
   this.timeout(180_000);

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { checkViews } from '../../../src/capabilities/health/checks/healthView';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { withEtcd } from '../../support/etcd';
-import { sampleCheck } from '../../unit/health/samples';
+import { checkViews } from '#capabilities/health/checks/healthView';
+import { bytesFromText } from '#core/base/bytes';
+import { collectFacts } from '#core/health/collectFacts';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import { withEtcd } from '#test/support/etcd/index';
+import { sampleCheck } from '#test/unit/health/samples';
 
 const run = promisify(execFile);
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { LiveMembers } from '../../../src/vscode/health/liveMembers';
-import type { Services } from '../../../src/vscode/shared/services';
-import { startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { LiveMembers } from '#vscode/health/liveMembers';
+import type { Services } from '#vscode/shared/services';
 
 describe('the readings of the Overview', function () {
   this.timeout(60_000);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { runCommandLine } from '../../support/commandLine';
-import { startEtcd } from '../../support/etcd/startEtcd';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { runCommandLine } from '#test/support/commandLine';
+import { startEtcd } from '#test/support/etcd/startEtcd';
 
 describe('a member whose write-ahead log has lost entries @slow', () => {
   it('is not healthy, although it serves reads', async () => {

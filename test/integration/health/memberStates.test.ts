@@ -3,19 +3,19 @@
  */
 import assert from 'node:assert/strict';
 import { Etcd3 } from 'etcd3';
-import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { defaultThresholds } from '../../../src/core/health/thresholds';
-import type { DashboardView } from '../../../src/report/membersView';
-import { askMembers } from '../../../src/sources/diagnostics/askMembers';
-import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';
-import { runCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, withEtcd } from '../../support/etcd';
-import { startDefragmentingProxy } from '../../support/etcd/defragmentingProxy';
-import { onceConnected } from '../../support/etcd/startEtcd';
-import { eventually } from '../../support/eventually';
-import { startTcpProxy } from '../../support/tcpProxy';
+import { clusterView } from '#capabilities/health/members/dashboardView';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { collectMembers } from '#core/health/collectMembers';
+import { defaultThresholds } from '#core/health/thresholds';
+import type { DashboardView } from '#report/membersView';
+import { askMembers } from '#sources/diagnostics/askMembers';
+import { runCommandLine } from '#test/support/commandLine';
+import { startDefragmentingProxy } from '#test/support/etcd/defragmentingProxy';
+import { type RunningEtcd, withEtcd } from '#test/support/etcd/index';
+import { onceConnected } from '#test/support/etcd/startEtcd';
+import { eventually } from '#test/support/eventually';
+import { startTcpProxy } from '#test/support/tcpProxy';
+import { ClusterWatch } from '#vscode/health/dashboard/clusterWatch';
 
 /** Returns the exit code and the output in one line. */
 async function run(command: 'health' | 'members', endpoints: readonly string[]): Promise<string> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { runCommandLine } from '../../support/commandLine';
-import { withEtcd } from '../../support/etcd/withEtcd';
+import { runCommandLine } from '#test/support/commandLine';
+import { withEtcd } from '#test/support/etcd/withEtcd';
 
 async function checkHealth(...endpoints: readonly string[]): Promise<string> {
   const { code, stdout } = await runCommandLine(['health', '--only=operation', `--endpoints=${endpoints}`]);

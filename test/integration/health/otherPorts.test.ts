@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import type { CheckId } from '../../../src/core/health/healthReport';
-import { type CertificateAndKey, makeCertificates } from '../../support/etcd/certificates';
-import { etcdVersionUnderTest, findEtcd } from '../../support/etcd/findEtcd';
-import { freePorts } from '../../support/etcd/freePorts';
-import { startGuarded } from '../../support/etcd/guardedProcess';
-import type { StartEtcdOptions } from '../../support/etcd/startEtcd';
-import { openSoon, withEtcd } from '../../support/etcd/withEtcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { collectFacts } from '#core/health/collectFacts';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { CheckId } from '#core/health/healthReport';
+import { type CertificateAndKey, makeCertificates } from '#test/support/etcd/certificates';
+import { etcdVersionUnderTest, findEtcd } from '#test/support/etcd/findEtcd';
+import { freePorts } from '#test/support/etcd/freePorts';
+import { startGuarded } from '#test/support/etcd/guardedProcess';
+import type { StartEtcdOptions } from '#test/support/etcd/startEtcd';
+import { openSoon, withEtcd } from '#test/support/etcd/withEtcd';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('what peers and other clients depend on @slow', () => {
   const checkOf = async (store: EtcdStore, wanted: CheckId) => {

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { healthCapability } from '../../../src/capabilities/health/checks/healthCapability';
-import type { HealthOutcome } from '../../../src/capabilities/health/checks/healthOutcome';
-import { overviewView } from '../../../src/capabilities/health/overview/overviewView';
-import { clusterSource } from '../../../src/capabilities/source';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import type { AnyReport } from '../../../src/report/reportView';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { knowledge, putKubernetesKeys } from '../../support/overviewKnowledge';
-import { runToResult } from '../../support/runInTest';
+import { healthCapability } from '#capabilities/health/checks/healthCapability';
+import type { HealthOutcome } from '#capabilities/health/checks/healthOutcome';
+import { overviewView } from '#capabilities/health/overview/overviewView';
+import { clusterSource } from '#capabilities/source';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { collectMembers } from '#core/health/collectMembers';
+import type { AnyReport } from '#report/reportView';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { knowledge, putKubernetesKeys } from '#test/support/overviewKnowledge';
+import { runToResult } from '#test/support/runInTest';
 
 describe('the Overview of a real cluster', function () {
   this.timeout(120_000);

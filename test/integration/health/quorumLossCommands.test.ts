@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
-import type { HealthOutcome } from '../../../src/capabilities/health/checks/healthOutcome';
-import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
-import { checkViews } from '../../../src/capabilities/health/checks/healthView';
-import { clusterSource } from '../../../src/capabilities/source';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { planMemberChange } from '../../../src/core/operations/planMembers';
-import type { Button } from '../../../src/report/buttons';
-import type { ReportFinding } from '../../../src/report/reportView';
-import { examine } from '../../../src/vscode/health/examine';
-import type { Connections } from '../../../src/vscode/shared/connections/connection';
-import { withEtcd } from '../../support/etcd';
-import { freePorts } from '../../support/etcd/freePorts';
-import { createTestHost } from '../../support/runInTest';
-import { connectedTo } from '../../support/sources';
+import type { HealthOutcome } from '#capabilities/health/checks/healthOutcome';
+import { healthReport } from '#capabilities/health/checks/healthReportView';
+import { checkViews } from '#capabilities/health/checks/healthView';
+import { clusterSource } from '#capabilities/source';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { collectMembers } from '#core/health/collectMembers';
+import { planMemberChange } from '#core/operations/planMembers';
+import type { Button } from '#report/buttons';
+import type { ReportFinding } from '#report/reportView';
+import { freePorts } from '#test/support/etcd/freePorts';
+import { withEtcd } from '#test/support/etcd/index';
+import { createTestHost } from '#test/support/runInTest';
+import { connectedTo } from '#test/support/sources';
+import { examine } from '#vscode/health/examine';
+import type { Connections } from '#vscode/shared/connections/connection';
 
 it('the commands against a lost quorum are those for the cluster that was there before @slow', () =>
   withEtcd({ members: 3 }, async ({ etcd, open }) => {

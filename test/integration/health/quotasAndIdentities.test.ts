@@ -1,22 +1,22 @@
 /** Situations from public issue trackers in which the data is fine, and a quota, a user or a certificate is not. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
-import { freeSpaceView } from '../../../src/capabilities/maintenance/operations/freeSpaceView';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdscopeError, hasCode } from '../../../src/core/base/errors';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import type { HealthFacts } from '../../../src/core/health/healthFacts';
-import { planFreeSpace } from '../../../src/core/operations/planFreeSpace';
-import { problemText } from '../../../src/report/errors/problemText';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { fillQuota, findEtcd, freePorts, withEtcd } from '../../support/etcd';
-import { startGuarded } from '../../support/etcd/guardedProcess';
-import { openSoon } from '../../support/etcd/withEtcd';
-import { eventually } from '../../support/eventually';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { healthReport } from '#capabilities/health/checks/healthReportView';
+import { freeSpaceView } from '#capabilities/maintenance/operations/freeSpaceView';
+import { bytesFromText } from '#core/base/bytes';
+import { type EtcdscopeError, hasCode } from '#core/base/errors';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { collectFacts } from '#core/health/collectFacts';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { HealthFacts } from '#core/health/healthFacts';
+import { planFreeSpace } from '#core/operations/planFreeSpace';
+import { problemText } from '#report/errors/problemText';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { startGuarded } from '#test/support/etcd/guardedProcess';
+import { fillQuota, findEtcd, freePorts, withEtcd } from '#test/support/etcd/index';
+import { openSoon } from '#test/support/etcd/withEtcd';
+import { eventually } from '#test/support/eventually';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const wording = { connections: { all: [] } };
 const mebibyte = 1024 ** 2;

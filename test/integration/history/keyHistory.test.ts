@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { keyHistory } from '../../../src/capabilities/history/keyHistory';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openWriteAheadLog } from '../../../src/core/snapshot/openWriteAheadLog';
-import { runCommandLine } from '../../support/commandLine';
-import { withEtcd } from '../../support/etcd';
-import { sourceOver } from '../../support/sources';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { keyHistory } from '#capabilities/history/keyHistory';
+import { bytesFromText } from '#core/base/bytes';
+import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
+import { runCommandLine } from '#test/support/commandLine';
+import { withEtcd } from '#test/support/etcd/index';
+import { sourceOver } from '#test/support/sources';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const key = bytesFromText('/app/flag');
 const kubeSystem = bytesFromText('/registry/namespaces/kube-system');

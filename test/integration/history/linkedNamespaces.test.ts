@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { whatChanged } from '../../../src/core/inspection/whatChanged';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { whatChanged } from '#core/inspection/whatChanged';
+import { keyText } from '#core/keyspace/keyText';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 
 describe('a Pod that calls a Service in a different namespace', () => {
   let etcd: RunningEtcd;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { hasCode } from '../../../src/core/base/errors';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type KeyHistory, type KeyRevision, liveHistory } from '../../../src/core/keyspace/liveHistory';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type KeyHistory, type KeyRevision, liveHistory } from '#core/keyspace/liveHistory';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 
 const key = bytesFromText('/registry/configmaps/default/changing');
 const other = bytesFromText('/registry/configmaps/default/other');

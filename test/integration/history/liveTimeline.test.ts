@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { whatChangedCapability } from '../../../src/capabilities/history/whatChanged/whatChangedCapability';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { whatChanged } from '../../../src/core/inspection/whatChanged';
-import { textOfReport } from '../../../src/report/writers/reportText';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { runToResult } from '../../support/runInTest';
-import { sourceOver } from '../../support/sources';
+import { whatChangedCapability } from '#capabilities/history/whatChanged/whatChangedCapability';
+import { bytesFromText } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { whatChanged } from '#core/inspection/whatChanged';
+import { textOfReport } from '#report/writers/reportText';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { runToResult } from '#test/support/runInTest';
+import { sourceOver } from '#test/support/sources';
 
 describe('the timeline of a cluster', () => {
   let etcd: RunningEtcd;

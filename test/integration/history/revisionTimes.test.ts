@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { resolveRevision } from '../../../src/capabilities/resolveRevision';
-import { timeOfRevision, timesSince } from '../../../src/capabilities/revisionTimes';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
-import type { OpenedConnection } from '../../../src/sources/openedConnection';
-import { keepClock } from '../../../src/vscode/shared/connections/savedClock';
-import { type RestorableEtcd, startRestorableEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { memoryStorage } from '../../support/memoryStorage';
-import { sourceOver } from '../../support/sources';
+import { resolveRevision } from '#capabilities/resolveRevision';
+import { timeOfRevision, timesSince } from '#capabilities/revisionTimes';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { ReadableKeyspace } from '#core/keyspace/readableKeyspace';
+import type { OpenedConnection } from '#sources/openedConnection';
+import { type RestorableEtcd, startRestorableEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { memoryStorage } from '#test/support/memoryStorage';
+import { sourceOver } from '#test/support/sources';
+import { keepClock } from '#vscode/shared/connections/savedClock';
 
 const minute = 60_000;
 const bytes = bytesFromText;

@@ -3,10 +3,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { Etcd3, type Watcher } from 'etcd3';
-import { runCommandLine } from '../../support/commandLine';
-import { withRestored } from '../../support/etcd/deadMember';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { runCommandLine } from '#test/support/commandLine';
+import { withRestored } from '#test/support/etcd/deadMember';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 /** An API server watches each of its resources. */
 const watchesOfApiServer = 50;

@@ -1,28 +1,24 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import type { ClusterChange } from '../../../src/capabilities/clusterChange';
-import {
-  type ChangedCluster,
-  objectReader,
-  writableCluster,
-} from '../../../src/capabilities/keys/shared/changedCluster';
-import { keyDeletion, prefixDeletion } from '../../../src/capabilities/keys/shared/deletionChanges';
-import { keyMove } from '../../../src/capabilities/keys/shared/keyMoves';
-import { singleWrite } from '../../../src/capabilities/keys/shared/undoableWrite';
-import { clusterSource } from '../../../src/capabilities/source';
-import { bytesFromText, emptyBytes, equalBytes } from '../../../src/core/base/bytes';
-import { throwUnless } from '../../../src/core/base/errors';
-import type { KeyValue } from '../../../src/core/base/keyValue';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type FieldPath, type JsonValue, listAt } from '../../../src/core/kubernetes/json';
-import { replaceUids } from '../../../src/core/writes/internal/restoration/replaceUids';
-import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration';
-import { undoChanges } from '../../../src/core/writes/undo';
-import { applyNow } from '../../support/applyNow';
-import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
-import { storedKeys } from '../../support/kubernetesA';
-import { busyDeployment, readField, updateField } from '../../support/production/workload';
+import type { ClusterChange } from '#capabilities/clusterChange';
+import { type ChangedCluster, objectReader, writableCluster } from '#capabilities/keys/shared/changedCluster';
+import { keyDeletion, prefixDeletion } from '#capabilities/keys/shared/deletionChanges';
+import { keyMove } from '#capabilities/keys/shared/keyMoves';
+import { singleWrite } from '#capabilities/keys/shared/undoableWrite';
+import { clusterSource } from '#capabilities/source';
+import { bytesFromText, emptyBytes, equalBytes } from '#core/base/bytes';
+import { throwUnless } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type FieldPath, type JsonValue, listAt } from '#core/kubernetes/json';
+import { replaceUids } from '#core/writes/internal/restoration/replaceUids';
+import { carryOutRestoration, planRestoration } from '#core/writes/restoration';
+import { undoChanges } from '#core/writes/undo';
+import { applyNow } from '#test/support/applyNow';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/startEtcd';
+import { storedKeys } from '#test/support/kubernetesA';
+import { busyDeployment, readField, updateField } from '#test/support/production/workload';
 
 const key = bytesFromText(busyDeployment);
 const prefix = bytesFromText('/registry/deployments/shop/');

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
-import { applyChanges, type ChangeReport } from '../../../src/core/writes/applyChanges';
-import { type DesiredKey, planChanges } from '../../../src/core/writes/changePlan';
-import { continueChanges } from '../../../src/core/writes/continueChanges';
-import { FormerStates } from '../../../src/core/writes/formerStates';
-import { planDeletion } from '../../../src/core/writes/planDeletion';
-import { sparedKeys } from '../../../src/core/writes/sparedKeys';
-import { undoChanges, undoDeletion, undoOf } from '../../../src/core/writes/undo';
-import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { seededRandom } from '../../support/seededRandom';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { applyChanges, type ChangeReport } from '#core/writes/applyChanges';
+import { type DesiredKey, planChanges } from '#core/writes/changePlan';
+import { continueChanges } from '#core/writes/continueChanges';
+import { FormerStates } from '#core/writes/formerStates';
+import { planDeletion } from '#core/writes/planDeletion';
+import { sparedKeys } from '#core/writes/sparedKeys';
+import { undoChanges, undoDeletion, undoOf } from '#core/writes/undo';
+import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { seededRandom } from '#test/support/seededRandom';
 
 const cases = 1000;
 /** A case mostly waits for its dozen round trips, so several series run at once, each with its own keys. */

@@ -3,13 +3,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { delimiter, dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { walkValues } from '../../../src/core/keyspace/walkValues';
-import { etcdctlForKey, type KeyCommand, type Shell } from '../../../src/vscode/agents/etcdctlForKey';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { runInPowerShell } from '../../support/powerShell';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { walkValues } from '#core/keyspace/walkValues';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { runInPowerShell } from '#test/support/powerShell';
+import { etcdctlForKey, type KeyCommand, type Shell } from '#vscode/agents/etcdctlForKey';
 
 /** A range from one of them to another contains the rest. */
 const others = [' ', '!', '/a', 'a', 'k', 'x', 'z', '~'];

@@ -1,25 +1,20 @@
 import assert from 'node:assert/strict';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { removeLeftFolders } from '../../../src/core/base/ownFolders';
-import { removeLeftFiles } from '../../../src/core/base/partialFiles';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { countKeys } from '../../../src/core/keyspace/countKeys';
-import {
-  type InterruptedChange,
-  interruptedChanges,
-  runWithJournal,
-  writtenKeys,
-} from '../../../src/core/writes/changeJournal';
-import { moveKeys } from '../../../src/core/writes/moveKeys';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import type { WorkName } from '../../support/interruptedWork';
-import { endWithThisProcess } from '../../support/processes';
-import { type StartedWork, startWork } from '../../support/startWork';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { removeLeftFolders } from '#core/base/ownFolders';
+import { removeLeftFiles } from '#core/base/partialFiles';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { countKeys } from '#core/keyspace/countKeys';
+import { type InterruptedChange, interruptedChanges, runWithJournal, writtenKeys } from '#core/writes/changeJournal';
+import { moveKeys } from '#core/writes/moveKeys';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import type { WorkName } from '#test/support/interruptedWork';
+import { endWithThisProcess } from '#test/support/processes';
+import { type StartedWork, startWork } from '#test/support/startWork';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('what a killed process has left', function () {
   this.timeout(60_000);

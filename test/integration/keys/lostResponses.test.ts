@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { EtcdscopeError, isEtcdscopeError } from '../../../src/core/base/errors';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { applyChanges } from '../../../src/core/writes/applyChanges';
-import { planChanges } from '../../../src/core/writes/changePlan';
-import { moveKeys, undoMove } from '../../../src/core/writes/moveKeys';
-import { undoChanges, undoDeletion } from '../../../src/core/writes/undo';
-import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { ownedObjects } from '../../support/ownedObjects';
-import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { EtcdscopeError, isEtcdscopeError } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { applyChanges } from '#core/writes/applyChanges';
+import { planChanges } from '#core/writes/changePlan';
+import { moveKeys, undoMove } from '#core/writes/moveKeys';
+import { undoChanges, undoDeletion } from '#core/writes/undo';
+import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { ownedObjects } from '#test/support/ownedObjects';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
 
 const bytes = bytesFromText;
 

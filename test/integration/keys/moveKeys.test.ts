@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, concatBytes, emptyBytes, hexFromBytes } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { KeyValue } from '../../../src/core/base/keyValue';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { walkValues } from '../../../src/core/keyspace/walkValues';
-import { applyChanges } from '../../../src/core/writes/applyChanges';
-import type { MoveRequest } from '../../../src/core/writes/changeJournal';
-import { planChanges } from '../../../src/core/writes/changePlan';
-import { FormerStates } from '../../../src/core/writes/formerStates';
-import { moveConflicts } from '../../../src/core/writes/moveConflicts';
-import { isRepeatable, moveKeys, undoMove } from '../../../src/core/writes/moveKeys';
-import { undoChanges } from '../../../src/core/writes/undo';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { seededRandom } from '../../support/seededRandom';
+import { bytesFromText, concatBytes, emptyBytes, hexFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { KeyValue } from '#core/base/keyValue';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { walkValues } from '#core/keyspace/walkValues';
+import { applyChanges } from '#core/writes/applyChanges';
+import type { MoveRequest } from '#core/writes/changeJournal';
+import { planChanges } from '#core/writes/changePlan';
+import { FormerStates } from '#core/writes/formerStates';
+import { moveConflicts } from '#core/writes/moveConflicts';
+import { isRepeatable, moveKeys, undoMove } from '#core/writes/moveKeys';
+import { undoChanges } from '#core/writes/undo';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { seededRandom } from '#test/support/seededRandom';
 
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
 

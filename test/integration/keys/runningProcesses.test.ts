@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { bytesFromText as bytes } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { applyChanges } from '../../../src/core/writes/applyChanges';
-import { planChanges } from '../../../src/core/writes/changePlan';
-import { undoChanges } from '../../../src/core/writes/undo';
-import { runCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText as bytes } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { applyChanges } from '#core/writes/applyChanges';
+import { planChanges } from '#core/writes/changePlan';
+import { undoChanges } from '#core/writes/undo';
+import { runCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('keys of running processes', function () {
   this.timeout(120_000);

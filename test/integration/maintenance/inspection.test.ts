@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { equalBytes } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { findLeftovers } from '../../../src/core/inspection/findLeftovers';
-import { measureSpace } from '../../../src/core/inspection/measureSpace';
-import type { SpaceArea } from '../../../src/core/inspection/spaceTotals';
-import { storedVersions } from '../../../src/core/inspection/storedVersions';
-import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
-import { readKey } from '../../../src/core/keyspace/readKey';
-import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import type { SnapshotStore } from '../../../src/core/snapshot/snapshotStore';
-import { startDemoEtcd, unpackDemoSnapshot } from '../../support/demo/demoEtcd';
-import type { RunningEtcd } from '../../support/etcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { equalBytes } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { findLeftovers } from '#core/inspection/findLeftovers';
+import { measureSpace } from '#core/inspection/measureSpace';
+import type { SpaceArea } from '#core/inspection/spaceTotals';
+import { storedVersions } from '#core/inspection/storedVersions';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { readKey } from '#core/keyspace/readKey';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import { startDemoEtcd, unpackDemoSnapshot } from '#test/support/demo/demoEtcd';
+import type { RunningEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('inspecting a snapshot and the cluster that was restored from it', () => {
   let directory: string;

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { launchCommand } from '../../../src/core/nodes/internal/drivers/launchCommand';
-import { retryUntilConnected } from '../../../src/core/operations/awaitCluster';
-import { soon } from '../../../src/core/operations/internal/runStep';
-import type { MemberChange } from '../../../src/core/operations/plan';
-import { planMemberChange } from '../../../src/core/operations/planMembers';
-import { type PlanReport, type RunPlanOptions, runPlan } from '../../../src/core/operations/runPlan';
-import { fillQuota, type RunningEtcd, rejectsWith, type StartEtcdOptions, startEtcd } from '../../support/etcd';
-import { freePorts } from '../../support/etcd/freePorts';
-import type { GuardedProcess } from '../../support/etcd/guardedProcess';
-import { keepWriting } from '../../support/etcd/keepWriting';
-import { startWithCommand } from '../../support/etcd/startWithCommand';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { collectMembers } from '#core/health/collectMembers';
+import { launchCommand } from '#core/nodes/internal/drivers/launchCommand';
+import { retryUntilConnected } from '#core/operations/awaitCluster';
+import { soon } from '#core/operations/internal/runStep';
+import type { MemberChange } from '#core/operations/plan';
+import { planMemberChange } from '#core/operations/planMembers';
+import { type PlanReport, type RunPlanOptions, runPlan } from '#core/operations/runPlan';
+import { freePorts } from '#test/support/etcd/freePorts';
+import type { GuardedProcess } from '#test/support/etcd/guardedProcess';
+import { fillQuota, type RunningEtcd, rejectsWith, type StartEtcdOptions, startEtcd } from '#test/support/etcd/index';
+import { keepWriting } from '#test/support/etcd/keepWriting';
+import { startWithCommand } from '#test/support/etcd/startWithCommand';
 
 const outcomes = ({ steps }: PlanReport) => steps.map(({ step, outcome }) => `${step.kind} ${outcome}`);
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { checkEtcdUpgrade } from '../../../src/core/operations/checkEtcdUpgrade';
-import { readMemberRecords } from '../../../src/core/operations/memberRecords';
-import { startEtcd } from '../../support/etcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { collectMembers } from '#core/health/collectMembers';
+import { checkEtcdUpgrade } from '#core/operations/checkEtcdUpgrade';
+import { readMemberRecords } from '#core/operations/memberRecords';
+import { startEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('the members in the database of each member @oldEtcd', () => {
   it('are read from a snapshot of each, which is deleted, and agree in a healthy cluster', async () => {

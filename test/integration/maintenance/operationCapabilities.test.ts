@@ -1,32 +1,32 @@
 import assert from 'node:assert/strict';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { restoreGuideCapability } from '../../../src/capabilities/backups/restoreGuide/restoreGuideCapability';
-import { saveSnapshotCapability } from '../../../src/capabilities/backups/save/saveSnapshotCapability';
-import type { ClusterChange } from '../../../src/capabilities/clusterChange';
-import { membersCapability } from '../../../src/capabilities/health/members/membersCapability';
-import { freeSpaceCapability } from '../../../src/capabilities/maintenance/operations/freeSpaceCapability';
+import { restoreGuideCapability } from '#capabilities/backups/restoreGuide/restoreGuideCapability';
+import { saveSnapshotCapability } from '#capabilities/backups/save/saveSnapshotCapability';
+import type { ClusterChange } from '#capabilities/clusterChange';
+import { membersCapability } from '#capabilities/health/members/membersCapability';
+import { freeSpaceCapability } from '#capabilities/maintenance/operations/freeSpaceCapability';
 import {
   addMemberCapability,
   promoteMemberCapability,
   removeMemberCapability,
-} from '../../../src/capabilities/maintenance/operations/memberCapabilities';
+} from '#capabilities/maintenance/operations/memberCapabilities';
 import {
   compactCapability,
   defragmentCapability,
   disarmCapability,
   moveLeaderCapability,
-} from '../../../src/capabilities/maintenance/operations/stepCapabilities';
-import type { ClusterSource } from '../../../src/capabilities/source';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { writerKey } from '../../../src/core/etcd/writerKey';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { openClusterSource } from '../../../src/sources/openCluster';
-import { openFileSource } from '../../../src/sources/openFileSource';
-import { applyNow } from '../../support/applyNow';
-import { fillQuota, type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
-import { runToResult } from '../../support/runInTest';
-import { temporaryFolder } from '../../support/temporaryFolder';
+} from '#capabilities/maintenance/operations/stepCapabilities';
+import type { ClusterSource } from '#capabilities/source';
+import { bytesFromText } from '#core/base/bytes';
+import { writerKey } from '#core/etcd/writerKey';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { openClusterSource } from '#sources/openCluster';
+import { openFileSource } from '#sources/openFileSource';
+import { applyNow } from '#test/support/applyNow';
+import { fillQuota, type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
+import { runToResult } from '#test/support/runInTest';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const key = bytesFromText('/key');
 

@@ -1,22 +1,29 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { doneText } from '../../../src/capabilities/maintenance/operations/stepTexts';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { collectMembers } from '../../../src/core/health/collectMembers';
-import { runStep } from '../../../src/core/operations/internal/runStep';
-import type { PlanStep } from '../../../src/core/operations/plan';
-import { planFreeSpace } from '../../../src/core/operations/planFreeSpace';
-import { interruptedRun, journalPath } from '../../../src/core/operations/planJournal';
-import { type PlanReport, type RunPlanOptions, runPlan } from '../../../src/core/operations/runPlan';
-import { fillQuota, type RunningEtcd, rejectsWith, startEtcd, startRestorableEtcd, withEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { seededRandom } from '../../support/seededRandom';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { doneText } from '#capabilities/maintenance/operations/stepTexts';
+import { bytesFromText } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { collectFacts } from '#core/health/collectFacts';
+import { collectMembers } from '#core/health/collectMembers';
+import { runStep } from '#core/operations/internal/runStep';
+import type { PlanStep } from '#core/operations/plan';
+import { planFreeSpace } from '#core/operations/planFreeSpace';
+import { interruptedRun, journalPath } from '#core/operations/planJournal';
+import { type PlanReport, type RunPlanOptions, runPlan } from '#core/operations/runPlan';
+import {
+  fillQuota,
+  type RunningEtcd,
+  rejectsWith,
+  startEtcd,
+  startRestorableEtcd,
+  withEtcd,
+} from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { seededRandom } from '#test/support/seededRandom';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 /** Leaves free pages behind, so that a defragmentation is worthwhile. */
 async function fragment(store: EtcdStore): Promise<void> {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { runCommandLine } from '../../support/commandLine';
-import { withEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { runCommandLine } from '#test/support/commandLine';
+import { withEtcd } from '#test/support/etcd/index';
 
 describe('the findings about a database @slow', function () {
   this.timeout(240_000);

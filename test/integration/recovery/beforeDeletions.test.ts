@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { runCommandLine } from '../../support/commandLine';
-import { withEtcd } from '../../support/etcd/withEtcd';
+import { runCommandLine } from '#test/support/commandLine';
+import { withEtcd } from '#test/support/etcd/withEtcd';
 
 it('the revision before some deletions precedes the mark of an object that was removed later', () =>
   withEtcd({}, async ({ etcd }) => {

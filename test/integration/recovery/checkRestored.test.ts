@@ -1,18 +1,13 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { applyChanges } from '../../../src/core/writes/applyChanges';
-import { planChanges } from '../../../src/core/writes/changePlan';
-import {
-  checkRestored,
-  type RestorationCheck,
-  type RestoredKey,
-  restoredKeys,
-} from '../../../src/core/writes/checkRestored';
-import { type RunningEtcd, startEtcd, startRestorableEtcd } from '../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { keyText } from '#core/keyspace/keyText';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { applyChanges } from '#core/writes/applyChanges';
+import { planChanges } from '#core/writes/changePlan';
+import { checkRestored, type RestorationCheck, type RestoredKey, restoredKeys } from '#core/writes/checkRestored';
+import { type RunningEtcd, startEtcd, startRestorableEtcd } from '#test/support/etcd/index';
 
 interface StoredObject {
   readonly kind: string;

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { hasCode } from '../../../src/core/base/errors';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type CompareOptions, compareKeyspaces } from '../../../src/core/keyspace/compareKeyspaces';
-import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import type { SnapshotStore } from '../../../src/core/snapshot/snapshotStore';
-import { loadKeys } from '../../bench/snapshot/loadKeys';
-import { type RunningEtcd, restoreSnapshot, startEtcd } from '../../support/etcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type CompareOptions, compareKeyspaces } from '#core/keyspace/compareKeyspaces';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import { loadKeys } from '#test/bench/snapshot/loadKeys';
+import { type RunningEtcd, restoreSnapshot, startEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 /** Several pages of answers on either side. */
 const keys = 20_000;

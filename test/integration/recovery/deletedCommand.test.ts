@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { runCommandLine } from '../../support/commandLine';
-import { withEtcd } from '../../support/etcd/withEtcd';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { runCommandLine } from '#test/support/commandLine';
+import { withEtcd } from '#test/support/etcd/withEtcd';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('etcdscope deleted', function () {
   this.timeout(60_000);

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { deletedKeys } from '../../../src/core/keyspace/deletedKeys';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { oldestRevision } from '../../../src/core/keyspace/oldestRevision';
-import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import type { SnapshotStore } from '../../../src/core/snapshot/snapshotStore';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { deletedKeys } from '#core/keyspace/deletedKeys';
+import { keyText } from '#core/keyspace/keyText';
+import { oldestRevision } from '#core/keyspace/oldestRevision';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const bytes = bytesFromText;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { describeLogCopy } from '../../../src/capabilities/logCopy';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { startEtcd } from '../../support/etcd';
+import { describeLogCopy } from '#capabilities/logCopy';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { startEtcd } from '#test/support/etcd/index';
 
 describe('how far back a write-ahead log reaches @oldEtcd', function () {
   this.timeout(60_000);

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import type { JsonObject } from '../../../src/core/kubernetes/json';
-import { objectAt } from '../../../src/core/kubernetes/json';
-import { carryOutRestoration, type FormerKey, planRestoration } from '../../../src/core/writes/restoration';
-import { findRestoreObstacles } from '../../../src/core/writes/restoreObstacles';
-import { plainCodec } from '../../../src/core/writes/valueCodec';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { storedKeys } from '../../support/kubernetesA';
+import { bytesFromText, equalBytes } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { keyText } from '#core/keyspace/keyText';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import type { JsonObject } from '#core/kubernetes/json';
+import { objectAt } from '#core/kubernetes/json';
+import { carryOutRestoration, type FormerKey, planRestoration } from '#core/writes/restoration';
+import { findRestoreObstacles } from '#core/writes/restoreObstacles';
+import { plainCodec } from '#core/writes/valueCodec';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { storedKeys } from '#test/support/kubernetesA';
 
 const objects = [
   'persistentvolumeclaims/data-platform/archive',

@@ -1,40 +1,40 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { KeyValue } from '../../../src/core/base/keyValue';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { compareKeyspaces, type KeyDifference } from '../../../src/core/keyspace/compareKeyspaces';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { isInNamespace, isShortLived } from '../../../src/core/kubernetes/registryObjects';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { applyChanges } from '../../../src/core/writes/applyChanges';
-import { planChanges } from '../../../src/core/writes/changePlan';
-import { holdsWatchedObjects, watchedWith } from '../../../src/core/writes/distinctRevisions';
-import { FormerStates } from '../../../src/core/writes/formerStates';
-import { applyReturning } from '../../../src/core/writes/internal/restoration/applyReturning';
-import { planReturn } from '../../../src/core/writes/internal/restoration/planReturn';
-import { takenClaims } from '../../../src/core/writes/internal/restoration/takenClaims';
-import { moveKeys } from '../../../src/core/writes/moveKeys';
-import { readObjectLinks } from '../../../src/core/writes/objectLinks';
-import { planDeletion } from '../../../src/core/writes/planDeletion';
+import { bytesFromText, equalBytes } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import type { KeyValue } from '#core/base/keyValue';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { compareKeyspaces, type KeyDifference } from '#core/keyspace/compareKeyspaces';
+import { keyText } from '#core/keyspace/keyText';
+import { isInNamespace, isShortLived } from '#core/kubernetes/registryObjects';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { applyChanges } from '#core/writes/applyChanges';
+import { planChanges } from '#core/writes/changePlan';
+import { holdsWatchedObjects, watchedWith } from '#core/writes/distinctRevisions';
+import { FormerStates } from '#core/writes/formerStates';
+import { applyReturning } from '#core/writes/internal/restoration/applyReturning';
+import { planReturn } from '#core/writes/internal/restoration/planReturn';
+import { takenClaims } from '#core/writes/internal/restoration/takenClaims';
+import { moveKeys } from '#core/writes/moveKeys';
+import { readObjectLinks } from '#core/writes/objectLinks';
+import { planDeletion } from '#core/writes/planDeletion';
 import {
   carryOutRestoration,
   type FormerKey,
   planRestoration,
   type RestorationPlan,
   type RestorationReport,
-} from '../../../src/core/writes/restoration';
-import { returningChanges } from '../../../src/core/writes/returningChanges';
-import { hasApiServer } from '../../../src/core/writes/runningApiServers';
-import { areSameExceptUids, sameExceptUids } from '../../../src/core/writes/sameExceptUids';
-import { undoChanges, undoDeletion } from '../../../src/core/writes/undo';
-import { plainCodec, type ValueCodec } from '../../../src/core/writes/valueCodec';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
-import { storedKeys } from '../../support/kubernetesA';
-import { ownedObjects } from '../../support/ownedObjects';
+} from '#core/writes/restoration';
+import { returningChanges } from '#core/writes/returningChanges';
+import { hasApiServer } from '#core/writes/runningApiServers';
+import { areSameExceptUids, sameExceptUids } from '#core/writes/sameExceptUids';
+import { undoChanges, undoDeletion } from '#core/writes/undo';
+import { plainCodec, type ValueCodec } from '#core/writes/valueCodec';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { storedKeys } from '#test/support/kubernetesA';
+import { ownedObjects } from '#test/support/ownedObjects';
 
 /** What garbage collection and controllers do is described in src/core/writes/internal/restoration/planReturn.ts. */
 describe('restoring Kubernetes objects', function () {

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import type { AtRestValues } from '../../../src/capabilities/encryption/shared/atRestValues';
-import { valueCodec } from '../../../src/capabilities/encryption/shared/connectionCodec';
-import { listComparison } from '../../../src/capabilities/recovery/compare/compareSources';
-import { emptyBytes } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration';
-import { plainCodec, type ValueCodec } from '../../../src/core/writes/valueCodec';
-import { startEtcd } from '../../support/etcd';
-import { ownedObjects } from '../../support/ownedObjects';
-import { sealedValues } from '../../support/sealedValues';
-import { sourceOver } from '../../support/sources';
+import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
+import { valueCodec } from '#capabilities/encryption/shared/connectionCodec';
+import { listComparison } from '#capabilities/recovery/compare/compareSources';
+import { emptyBytes } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { carryOutRestoration, planRestoration } from '#core/writes/restoration';
+import { plainCodec, type ValueCodec } from '#core/writes/valueCodec';
+import { startEtcd } from '#test/support/etcd/index';
+import { ownedObjects } from '#test/support/ownedObjects';
+import { sealedValues } from '#test/support/sealedValues';
+import { sourceOver } from '#test/support/sources';
 
 it('a comparison does not list an encrypted object that was restored for an owner with a new uid', async function () {
   this.timeout(60_000);

@@ -1,15 +1,17 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { bytesFromText, hexFromBytes, textFromBytes } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { searchValues } from '../../../src/core/inspection/searchValues';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { readSchemaFile } from '../../../src/core/kubernetes/internal/messages/readSchemaFile';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import type { ValueQuery } from '../../../src/core/kubernetes/valueQuery';
-import { moveKeys } from '../../../src/core/writes/moveKeys';
+import { bytesFromText, hexFromBytes, textFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { searchValues } from '#core/inspection/searchValues';
+import { keyText } from '#core/keyspace/keyText';
+import { readSchemaFile } from '#core/kubernetes/internal/messages/readSchemaFile';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import type { ValueQuery } from '#core/kubernetes/valueQuery';
+import { moveKeys } from '#core/writes/moveKeys';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 import {
   chosenPlace,
   createReplacer,
@@ -19,10 +21,8 @@ import {
   reviewedCopies,
   wantedIn,
   withoutInvalid,
-} from '../../../src/vscode/shared/replacements/planReplacements';
-import { type TextChange, valueReplacer } from '../../../src/vscode/shared/replacements/replaceInValue';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { repositoryRoot } from '../../support/repositoryRoot';
+} from '#vscode/shared/replacements/planReplacements';
+import { type TextChange, valueReplacer } from '#vscode/shared/replacements/replaceInValue';
 
 const connectionId = 'test';
 

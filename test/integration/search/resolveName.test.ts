@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import { type NameOptions, resolveName } from '../../../src/capabilities/search/shared/resolveName';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdscopeError } from '../../../src/core/base/errors';
-import { writerKey } from '../../../src/core/etcd/writerKey';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { objectOfKey } from '../../../src/core/kubernetes/registryObjects';
-import { objectText } from '../../../src/report/whatChangedTexts';
-import { openClusterSource } from '../../../src/sources/openCluster';
-import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
-import { putStoredKeys, storedKeys } from '../../support/kubernetesA';
+import { type NameOptions, resolveName } from '#capabilities/search/shared/resolveName';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdscopeError } from '#core/base/errors';
+import { writerKey } from '#core/etcd/writerKey';
+import { keyText } from '#core/keyspace/keyText';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { objectOfKey } from '#core/kubernetes/registryObjects';
+import { objectText } from '#report/whatChangedTexts';
+import { openClusterSource } from '#sources/openCluster';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/startEtcd';
+import { putStoredKeys, storedKeys } from '#test/support/kubernetesA';
 
 describe('the name of a key or an object', () => {
   let etcd: RunningEtcd;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
-import type { KeyValue } from '../../../src/core/base/keyValue';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { walkValues } from '../../../src/core/keyspace/walkValues';
-import { moveKeys, undoMove } from '../../../src/core/writes/moveKeys';
-import { type RewriteRequest, rewriteValues, undoRewrite } from '../../../src/core/writes/rewriteValues';
-import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
-import { assertIncludes, eventually } from '../../support/eventually';
-import { startTcpProxy } from '../../support/tcpProxy';
+import { bytesFromText, emptyBytes, textFromBytes } from '#core/base/bytes';
+import type { KeyValue } from '#core/base/keyValue';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { walkValues } from '#core/keyspace/walkValues';
+import { moveKeys, undoMove } from '#core/writes/moveKeys';
+import { type RewriteRequest, rewriteValues, undoRewrite } from '#core/writes/rewriteValues';
+import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
+import { assertIncludes, eventually } from '#test/support/eventually';
+import { startTcpProxy } from '#test/support/tcpProxy';
 
 const prefix = bytesFromText('/');
 const names = Array.from({ length: 300 }, (_, index) => `/app/${String(index).padStart(3, '0')}`);

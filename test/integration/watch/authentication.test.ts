@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
-import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
 import { WatchRecorder } from './watchRecorder';
 
 const bytes = bytesFromText;

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { startGuarded } from '../../support/etcd/guardedProcess';
-import { assertIncludes, eventually } from '../../support/eventually';
-import { seededRandom } from '../../support/seededRandom';
-import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { startGuarded } from '#test/support/etcd/guardedProcess';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { assertIncludes, eventually } from '#test/support/eventually';
+import { seededRandom } from '#test/support/seededRandom';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
 import { assertSameHistory, replay, WatchRecorder } from './watchRecorder';
 import { writeSteadily } from './writeSteadily';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { runCommandLine } from '../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { runCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 
 describe('etcdscope watch for a user who can read a part of the keys', function () {
   this.timeout(60_000);

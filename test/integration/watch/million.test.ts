@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { putTogether } from '../../support/putTogether';
-import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { putTogether } from '#test/support/putTogether';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
 import { isEvent } from './watchRecorder';
 
 const count = 1_000_000;

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { markText } from '../../../src/vscode/watch/entryRows';
-import { savedWatch, watchOf } from '../../../src/vscode/watch/savedWatch';
-import { WatchModel } from '../../../src/vscode/watch/watchModel';
-import { WatchRun, type WatchStart } from '../../../src/vscode/watch/watchRun';
-import { type RestorableEtcd, startEtcd, startRestorableEtcd } from '../../support/etcd';
-import { assertIncludes, eventually } from '../../support/eventually';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { type RestorableEtcd, startEtcd, startRestorableEtcd } from '#test/support/etcd/index';
+import { assertIncludes, eventually } from '#test/support/eventually';
+import { markText } from '#vscode/watch/entryRows';
+import { savedWatch, watchOf } from '#vscode/watch/savedWatch';
+import { WatchModel } from '#vscode/watch/watchModel';
+import { WatchRun, type WatchStart } from '#vscode/watch/watchRun';
 
 const prefix = bytesFromText('/resumed/');
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { hexFromBytes } from '../../../src/core/base/bytes';
-import type { KeyRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import type { WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from '../../../src/core/etcd/watchKeys';
-import { eventually } from '../../support/eventually';
+import { hexFromBytes } from '#core/base/bytes';
+import type { KeyRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import type { WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from '#core/etcd/watchKeys';
+import { eventually } from '#test/support/eventually';
 
 /** A watch that runs beside a test and keeps what it was told. */
 export class WatchRecorder {

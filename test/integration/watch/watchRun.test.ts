@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { revisionAtTime } from '../../../src/capabilities/revisionTimes';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { describeChange } from '../../../src/core/kubernetes/describeChange';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { EntryRows } from '../../../src/vscode/watch/entryRows';
-import { WatchModel } from '../../../src/vscode/watch/watchModel';
-import { WatchRun, type WatchStart } from '../../../src/vscode/watch/watchRun';
-import { startDemoEtcd } from '../../support/demo/demoEtcd';
-import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { watchersOf } from '../../support/etcd/watchers';
-import { eventually } from '../../support/eventually';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { revisionAtTime } from '#capabilities/revisionTimes';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { describeChange } from '#core/kubernetes/describeChange';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { startDemoEtcd } from '#test/support/demo/demoEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { watchersOf } from '#test/support/etcd/watchers';
+import { eventually } from '#test/support/eventually';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { EntryRows } from '#vscode/watch/entryRows';
+import { WatchModel } from '#vscode/watch/watchModel';
+import { WatchRun, type WatchStart } from '#vscode/watch/watchRun';
 
 const bytes = bytesFromText;
 

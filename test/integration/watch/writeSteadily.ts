@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { EtcdStore } from '../../../src/core';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { isOutage } from '../../../src/core/base/errors';
+import { bytesFromText } from '#core/base/bytes';
+import { isOutage } from '#core/base/errors';
+import type { EtcdStore } from '#core/index';
 import type { Write } from './watchRecorder';
 
 /**

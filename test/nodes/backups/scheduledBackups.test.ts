@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { foundEmptyCluster, pki, untilKubectlWrites, whileDown } from '../../support/nodes/stagedFaults';
-import { type Nodes, startNodes } from '../../support/nodes/startNodes';
-import { orSkip } from '../../support/reach/debianPrograms';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { foundEmptyCluster, pki, untilKubectlWrites, whileDown } from '#test/support/nodes/stagedFaults';
+import { type Nodes, startNodes } from '#test/support/nodes/startNodes';
+import { orSkip } from '#test/support/reach/debianPrograms';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 const check =
   'snapshot check cp1:/var/backups/etcd --ssh cp1 --pki cp1:/var/backups/kubernetes-pki --encryption-configuration /share/keys.json';

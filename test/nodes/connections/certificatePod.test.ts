@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { importBusybox } from '../../support/nodes/importBusybox';
-import { pki } from '../../support/nodes/stagedFaults';
-import { type Nodes, startNodes } from '../../support/nodes/startNodes';
-import { orSkip } from '../../support/reach/debianPrograms';
+import { importBusybox } from '#test/support/nodes/importBusybox';
+import { pki } from '#test/support/nodes/stagedFaults';
+import { type Nodes, startNodes } from '#test/support/nodes/startNodes';
+import { orSkip } from '#test/support/reach/debianPrograms';
 
 const context = 'kubernetes-admin@kubernetes';
 const source = `--kube-context ${context}`;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type Nodes, startNodes } from '../../support/nodes/startNodes';
-import { orSkip } from '../../support/reach/debianPrograms';
+import { type Nodes, startNodes } from '#test/support/nodes/startNodes';
+import { orSkip } from '#test/support/reach/debianPrograms';
 
 /** The part of the password that no quoting would change. */
 const word = 'Tr0ub4dor';

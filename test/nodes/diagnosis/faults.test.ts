@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { eventually } from '../../support/eventually';
+import { eventually } from '#test/support/eventually';
 import {
   allHosts,
   corruptDatabase,
@@ -15,10 +15,10 @@ import {
   kubeletPatience,
   manifest,
   whileDown,
-} from '../../support/nodes/stagedFaults';
-import { type NodeName, type Nodes, startNodes } from '../../support/nodes/startNodes';
-import { orSkip } from '../../support/reach/debianPrograms';
-import { repositoryRoot } from '../../support/repositoryRoot';
+} from '#test/support/nodes/stagedFaults';
+import { type NodeName, type Nodes, startNodes } from '#test/support/nodes/startNodes';
+import { orSkip } from '#test/support/reach/debianPrograms';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 interface Found {
   readonly id: string;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { type Nodes, startNodes } from '../../support/nodes/startNodes';
-import { orSkip } from '../../support/reach/debianPrograms';
-import { listReadingCommands } from '../../support/readingCommands';
+import { type Nodes, startNodes } from '#test/support/nodes/startNodes';
+import { orSkip } from '#test/support/reach/debianPrograms';
+import { listReadingCommands } from '#test/support/readingCommands';
 
 describe('reading on a real node', () => {
   let nodes: Nodes;

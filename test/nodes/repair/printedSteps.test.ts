@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { ReportView } from '../../../src/report/reportView';
-import { eventually } from '../../support/eventually';
+import type { ReportView } from '#report/reportView';
+import { eventually } from '#test/support/eventually';
 import {
   allHosts,
   etcdctl,
@@ -10,9 +10,9 @@ import {
   manifest,
   untilKubectlWrites,
   whileDown,
-} from '../../support/nodes/stagedFaults';
-import { type NodeName, type Nodes, startNodes } from '../../support/nodes/startNodes';
-import { orSkip } from '../../support/reach/debianPrograms';
+} from '#test/support/nodes/stagedFaults';
+import { type NodeName, type Nodes, startNodes } from '#test/support/nodes/startNodes';
+import { orSkip } from '#test/support/reach/debianPrograms';
 
 describe('the printed steps on real nodes, which have no etcdctl', () => {
   let nodes: Nodes;

@@ -17,10 +17,10 @@ import {
   moveToSystemd,
   untilKubectlWrites,
   whileDown,
-} from '../../support/nodes/stagedFaults';
-import { type NodeName, type Nodes, startNodes } from '../../support/nodes/startNodes';
-import { orSkip } from '../../support/reach/debianPrograms';
-import { repositoryRoot } from '../../support/repositoryRoot';
+} from '#test/support/nodes/stagedFaults';
+import { type NodeName, type Nodes, startNodes } from '#test/support/nodes/startNodes';
+import { orSkip } from '#test/support/reach/debianPrograms';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 const members = ['cp1', 'cp2', 'cp3'] as const;
 const repaired = /✓ Repaired: the members agree, a write succeeds, and kubectl works.*exit 0$/s;

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { openEtcd } from '#core/etcd/openEtcd';
 import type { RunningEtcd } from '../etcd';
 import { startWorkload } from '../production/workload';
 import { startDemoEtcd, unpackDemoSnapshot } from './demoEtcd';

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { commands } from '../../../src/manifest/commands';
-import { views } from '../../../src/manifest/ids';
+import { commands } from '#manifest/commands';
+import { views } from '#manifest/ids';
 import { busyDeployment, busyPods } from '../production/workload';
 
 /**

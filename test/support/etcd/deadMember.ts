@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { mkdir, open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import type { KeyValue } from '../../../src/core/base/keyValue';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import type { WatchEvent } from '../../../src/core/etcd/watchKeys';
-import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { KeyValue } from '#core/base/keyValue';
+import { openEtcd } from '#core/etcd/openEtcd';
+import type { WatchEvent } from '#core/etcd/watchKeys';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { eventually } from '../eventually';
 import { seededRandom } from '../seededRandom';
 import { trimZeros } from './damagedFiles';

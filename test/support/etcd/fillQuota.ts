@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type EtcdStore, hasCode } from '../../../src/core';
-import { bytesFromText } from '../../../src/core/base/bytes';
+import { bytesFromText } from '#core/base/bytes';
+import { type EtcdStore, hasCode } from '#core/index';
 import { seededRandom } from '../seededRandom';
 
 const valueBytes = 500_000;

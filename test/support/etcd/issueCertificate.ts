@@ -5,7 +5,7 @@
 
 import { constants, createHash, generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto';
 import { isIP } from 'node:net';
-import { presentItems } from '../../../src/core/base/collections';
+import { presentItems } from '#core/base/collections';
 import { contextTag, der, derObjectIdentifier, derSequence, derTag, derTime, derTrue } from './derWriter';
 
 export type KeyType = 'P-256' | 'P-384' | 'P-521' | 'Ed25519' | 'RSA-1024' | 'RSA-2048';

@@ -5,7 +5,7 @@ import {
   type ErrorFacts,
   type EtcdscopeError,
   isEtcdscopeError,
-} from '../../../src/core/base/errors';
+} from '#core/base/errors';
 
 /** Asserts that the work fails with this code, and that the facts named are as named; gives the error for more. */
 export async function rejectsWith(

@@ -4,15 +4,11 @@ import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Context } from 'mocha';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { parseEndpoints } from '../../../src/core/etcd/endpoint';
-import { Cluster } from '../../../src/core/etcd/internal/cluster';
-import {
-  rangeMethod,
-  type TransactionRequest,
-  transactionMethod,
-} from '../../../src/core/etcd/internal/keyValueMessages';
-import { MemberChannel } from '../../../src/core/etcd/internal/memberChannel';
+import { bytesFromText } from '#core/base/bytes';
+import { parseEndpoints } from '#core/etcd/endpoint';
+import { Cluster } from '#core/etcd/internal/cluster';
+import { rangeMethod, type TransactionRequest, transactionMethod } from '#core/etcd/internal/keyValueMessages';
+import { MemberChannel } from '#core/etcd/internal/memberChannel';
 import { cachedDirectory } from '../cache';
 import { assertIncludes, eventually } from '../eventually';
 import { type StoredKey, storedKeys } from '../kubernetesA';

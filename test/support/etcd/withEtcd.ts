@@ -1,6 +1,6 @@
-import { isOutage } from '../../../src/core/base/errors';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { type EtcdOptions, openEtcd } from '../../../src/core/etcd/openEtcd';
+import { isOutage } from '#core/base/errors';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { type EtcdOptions, openEtcd } from '#core/etcd/openEtcd';
 import { retryWhile } from '../eventually';
 import { type RunningEtcd, type StartEtcdOptions, startEtcd } from './startEtcd';
 

@@ -2,22 +2,15 @@
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { encodeEdit, encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import {
-  type FieldPath,
-  fieldAt,
-  type JsonValue,
-  objectAt,
-  textAt,
-  withValueAt,
-} from '../../../src/core/kubernetes/json';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { renderJson } from '../../../src/core/kubernetes/renderValue';
-import { kubernetesTime } from '../../../src/core/kubernetes/withManager';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { keyText } from '#core/keyspace/keyText';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { type FieldPath, fieldAt, type JsonValue, objectAt, textAt, withValueAt } from '#core/kubernetes/json';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderJson } from '#core/kubernetes/renderValue';
+import { kubernetesTime } from '#core/kubernetes/withManager';
 import { type StoredKey, storedKeys } from '../kubernetesA';
 
 export interface Workload {

@@ -4,7 +4,7 @@ import { mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
-import { presentItems } from '../../../src/core/base/collections';
+import { presentItems } from '#core/base/collections';
 import { endWithThisProcess, stopProcess } from '../processes';
 import { calmSettings } from './calmSettings';
 import { installVscodeServer } from './vscodeInstallation';

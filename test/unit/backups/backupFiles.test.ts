@@ -3,15 +3,15 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { type BackupFile, cronFiles, systemdFiles } from '../../../src/capabilities/backups/schedule/backupFiles';
-import { backupScript, schedules } from '../../../src/capabilities/backups/schedule/backupScript';
-import { type ClusterEtcd, cronJobFiles } from '../../../src/capabilities/backups/schedule/cronJob';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { skip } from '../../support/skip';
-import { temporaryFolder } from '../../support/temporaryFolder';
-import { skipOnWindows } from '../../support/windows';
+import { type BackupFile, cronFiles, systemdFiles } from '#capabilities/backups/schedule/backupFiles';
+import { backupScript, schedules } from '#capabilities/backups/schedule/backupScript';
+import { type ClusterEtcd, cronJobFiles } from '#capabilities/backups/schedule/cronJob';
+import { bytesFromText } from '#core/base/bytes';
+import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { skipOnWindows } from '#test/support/windows';
 
 const reboot = "'; reboot; $(reboot) `reboot` %n \\";
 const hostile = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { ageText, type SavedResult, savedText } from '../../../src/capabilities/backups/save/savedSnapshotText';
-import type { AuditReport } from '../../../src/core/encryption/auditReport';
-import { memberFacts, statusFacts } from '../../support/healthFacts';
+import { ageText, type SavedResult, savedText } from '#capabilities/backups/save/savedSnapshotText';
+import type { AuditReport } from '#core/encryption/auditReport';
+import { memberFacts, statusFacts } from '#test/support/healthFacts';
 
 const saved: SavedResult['saved'] = {
   path: '/backups/a.db',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
-import { snapshotEntries } from '../../../src/vscode/shared/connections/snapshot/snapshotList';
+import { snapshotEntry } from '#vscode/backups/snapshotEntry';
+import { snapshotEntries } from '#vscode/shared/connections/snapshot/snapshotList';
 
 describe('a snapshot file as a connection', () => {
   it('has an id of its path, fit for a URI', () => {

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { statusReport } from '../../../src/capabilities/backups/status/statusReport';
-import { describeSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import type { SnapshotDescription } from '../../../src/core/snapshot/snapshotDescription';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { statusReport } from '#capabilities/backups/status/statusReport';
+import { describeSnapshot } from '#core/snapshot/openSnapshot';
+import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const subject = { name: 'snapshot.db', path: '/backups/snapshot.db', isChanged: false };

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { maxRangesTogether } from '../../../src/core/keyspace/keyspaceReader';
-import { compactDirectories } from '../../../src/vscode/browse/compactDirectories';
-import { MemoryReader } from '../../support/memoryReader';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { maxRangesTogether } from '#core/keyspace/keyspaceReader';
+import { MemoryReader } from '#test/support/memoryReader';
+import { compactDirectories } from '#vscode/browse/compactDirectories';
 
 async function compacted(keys: readonly string[], directories: readonly string[], delimiter = '/') {
   const reader = new MemoryReader(keys);

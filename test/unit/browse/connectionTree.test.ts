@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import { ConnectionTree } from '../../../src/vscode/browse/connectionTree';
-import { maxRowsOfLevel } from '../../../src/vscode/browse/levelPages';
-import type { ConnectionNode, LoadedLevel, ParentNode } from '../../../src/vscode/browse/treeNode';
-import { MemoryReader } from '../../support/memoryReader';
+import { EtcdscopeError } from '#core/base/errors';
+import { MemoryReader } from '#test/support/memoryReader';
+import { ConnectionTree } from '#vscode/browse/connectionTree';
+import { maxRowsOfLevel } from '#vscode/browse/levelPages';
+import type { ConnectionNode, LoadedLevel, ParentNode } from '#vscode/browse/treeNode';
 import { rowText } from './treeText';
 
 const root: ConnectionNode = { kind: 'connection', connectionId: 'a', disconnects: 0 };

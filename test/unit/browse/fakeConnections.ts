@@ -1,9 +1,9 @@
-import type { Source } from '../../../src/capabilities/source';
-import { Emitter } from '../../../src/core/base/emitter';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
-import type { Connection, ConnectionState, Connections } from '../../../src/vscode/shared/connections/connection';
-import { readerSource } from '../../support/sources';
+import type { Source } from '#capabilities/source';
+import { Emitter } from '#core/base/emitter';
+import { EtcdscopeError } from '#core/base/errors';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { readerSource } from '#test/support/sources';
+import type { Connection, ConnectionState, Connections } from '#vscode/shared/connections/connection';
 
 /** One connection named `a` whose states a test decides, over any reader. */
 export class FakeConnections implements Connections {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import { nextKey, prefixRange } from '../../../src/core/base/keyRange';
-import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
-import { nodeId, type TreeNode } from '../../../src/vscode/browse/treeNode';
-import { appearanceOfDirectory } from '../../../src/vscode/shared/targets/keyAppearance';
-import { assertIncludes, eventually } from '../../support/eventually';
-import { MemoryReader } from '../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { nextKey, prefixRange } from '#core/base/keyRange';
+import { assertIncludes, eventually } from '#test/support/eventually';
+import { MemoryReader } from '#test/support/memoryReader';
+import { KeyspaceModel } from '#vscode/browse/keyspaceModel';
+import { nodeId, type TreeNode } from '#vscode/browse/treeNode';
+import { appearanceOfDirectory } from '#vscode/shared/targets/keyAppearance';
 import { FakeConnections } from './fakeConnections';
 import { childNamed, directoryAt, rowText, rowTexts } from './treeText';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { listPage } from '../../../src/vscode/browse/levelPages';
-import { MemoryReader } from '../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { MemoryReader } from '#test/support/memoryReader';
+import { listPage } from '#vscode/browse/levelPages';
 
 describe('a page of the tree', () => {
   it('takes several calls for its first walk only below a row with many keys', async () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { ConnectionTree } from '../../../src/vscode/browse/connectionTree';
-import { locateRow } from '../../../src/vscode/browse/locateRow';
-import type { ConnectionNode, ParentNode } from '../../../src/vscode/browse/treeNode';
-import { MemoryReader } from '../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { MemoryReader } from '#test/support/memoryReader';
+import { ConnectionTree } from '#vscode/browse/connectionTree';
+import { locateRow } from '#vscode/browse/locateRow';
+import type { ConnectionNode, ParentNode } from '#vscode/browse/treeNode';
 import { rowText } from './treeText';
 
 function treeOf(keys: readonly string[], pageSize = 100): ConnectionTree {

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { detailsOfPlainKey } from '../../../src/capabilities/keys/shared/objectDetails';
-import { type JsonValue, textAt } from '../../../src/core/kubernetes/json';
+import { detailsOfPlainKey } from '#capabilities/keys/shared/objectDetails';
+import { type JsonValue, textAt } from '#core/kubernetes/json';
 import {
   type Cell,
   cellSortValue,
   cellText,
   compareSortValues,
   formatKubectlDuration,
-} from '../../../src/core/kubernetes/tableCells';
-import { runCommandLine } from '../../support/commandLine';
-import { readCells, recordedSnapshot, recordedTables } from '../../support/kubectlTables';
+} from '#core/kubernetes/tableCells';
+import { runCommandLine } from '#test/support/commandLine';
+import { readCells, recordedSnapshot, recordedTables } from '#test/support/kubectlTables';
 
 describe('the tables of get', function () {
   this.timeout(30_000);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
-import { PlainKeyspaces } from '../../../src/vscode/browse/plainKeyspaces';
-import { MemoryReader } from '../../support/memoryReader';
+import { MemoryReader } from '#test/support/memoryReader';
+import { PlainKeyspaces } from '#vscode/browse/plainKeyspaces';
 import { FakeConnections } from './fakeConnections';
 
 describe('connections without anything of Kubernetes', () => {

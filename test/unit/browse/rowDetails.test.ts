@@ -4,12 +4,12 @@
  */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { KeyNode, ParentNode } from '../../../src/vscode/browse/treeNode';
-import { eventually } from '../../support/eventually';
-import { MemoryReader } from '../../support/memoryReader';
-import { readerSource } from '../../support/sources';
+import { bytesFromText } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { eventually } from '#test/support/eventually';
+import { MemoryReader } from '#test/support/memoryReader';
+import { readerSource } from '#test/support/sources';
+import type { KeyNode, ParentNode } from '#vscode/browse/treeNode';
 import { ShownTree } from './shownTree';
 
 function pod(generation: number, bytes = 0): Uint8Array {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import type { TableRow } from '../../../src/vscode/browse/table/rowCells';
-import { parseRowFilter } from '../../../src/vscode/browse/table/rowFilter';
-import { RowList } from '../../../src/vscode/browse/table/rowList';
-import { RowSelection } from '../../../src/vscode/browse/table/rowSelection';
-import { seededRandom } from '../../support/seededRandom';
-import { tableRow } from '../../support/tableRows';
+import { seededRandom } from '#test/support/seededRandom';
+import { tableRow } from '#test/support/tableRows';
+import type { TableRow } from '#vscode/browse/table/rowCells';
+import { parseRowFilter } from '#vscode/browse/table/rowFilter';
+import { RowList } from '#vscode/browse/table/rowList';
+import { RowSelection } from '#vscode/browse/table/rowSelection';
 
 describe('the rows of a table', () => {
   let list: RowList;

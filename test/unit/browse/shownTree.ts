@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import type { ObjectDetails } from '../../../src/capabilities/keys/shared/objectDetails';
-import { detailTexts } from '../../../src/capabilities/keys/shared/objectDetailTexts';
-import type { Source } from '../../../src/capabilities/source';
-import { DisposableStore } from '../../../src/core/base/disposable';
-import { Emitter } from '../../../src/core/base/emitter';
-import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
-import { keepTreesCurrent } from '../../../src/vscode/browse/live/keepTreesCurrent';
-import { isParentNode, type ParentNode, type TreeNode } from '../../../src/vscode/browse/treeNode';
-import { TreePublisher } from '../../../src/vscode/browse/treePublisher';
-import { PlaintextSecrets } from '../../../src/vscode/shared/atRest/plaintextSecrets';
-import { createKeyChanges } from '../../../src/vscode/shared/writes/keyChanges';
+import type { ObjectDetails } from '#capabilities/keys/shared/objectDetails';
+import { detailTexts } from '#capabilities/keys/shared/objectDetailTexts';
+import type { Source } from '#capabilities/source';
+import { DisposableStore } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { KeyspaceModel } from '#vscode/browse/keyspaceModel';
+import { keepTreesCurrent } from '#vscode/browse/live/keepTreesCurrent';
+import { isParentNode, type ParentNode, type TreeNode } from '#vscode/browse/treeNode';
+import { TreePublisher } from '#vscode/browse/treePublisher';
+import { PlaintextSecrets } from '#vscode/shared/atRest/plaintextSecrets';
+import { createKeyChanges } from '#vscode/shared/writes/keyChanges';
 import { FakeConnections } from './fakeConnections';
 import { rowText } from './treeText';
 

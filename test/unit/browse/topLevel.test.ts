@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { type KeyRange, prefixRange } from '../../../src/core/base/keyRange';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { limitedReader, unitedSpans } from '../../../src/core/keyspace/limitedReader';
-import { listTopLevel } from '../../../src/vscode/browse/topLevel';
-import { MemoryReader } from '../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { type KeyRange, prefixRange } from '#core/base/keyRange';
+import { keyText } from '#core/keyspace/keyText';
+import { limitedReader, unitedSpans } from '#core/keyspace/limitedReader';
+import { MemoryReader } from '#test/support/memoryReader';
+import { listTopLevel } from '#vscode/browse/topLevel';
 
 const under = (prefix: string): KeyRange => prefixRange(bytesFromText(prefix));
 const only = (key: string): KeyRange => ({ key: bytesFromText(key) });

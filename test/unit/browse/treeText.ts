@@ -1,5 +1,5 @@
-import type { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
-import type { ParentNode, TreeNode } from '../../../src/vscode/browse/treeNode';
+import type { KeyspaceModel } from '#vscode/browse/keyspaceModel';
+import type { ParentNode, TreeNode } from '#vscode/browse/treeNode';
 
 /** One line a row: what a person would read in it. */
 export function rowText(node: TreeNode): string {

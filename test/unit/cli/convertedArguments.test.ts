@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type Environment, ended, startCommandLine } from '../../support/commandLine';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { type Environment, ended, startCommandLine } from '#test/support/commandLine';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 describe('an argument that Git Bash has turned into a path', () => {
   const snapshot = `--snapshot=${join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz')}`;

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { capabilities } from '../../../src/capabilities';
-import { isRecord } from '../../../src/core/base/collections';
-import { openFileSource } from '../../../src/sources/openFileSource';
-import { assertGolden } from '../../support/goldenFile';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { runToAnswer } from '../../support/runInTest';
+import { capabilities } from '#capabilities/index';
+import { isRecord } from '#core/base/collections';
+import { openFileSource } from '#sources/openFileSource';
+import { assertGolden } from '#test/support/goldenFile';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { runToAnswer } from '#test/support/runInTest';
 
 const key = '/registry/deployments/shop/web';
 const inputs = {

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { agentsMayUse } from '../../../src/agents/agentAccess';
-import { agentFields, tools } from '../../../src/agents/toolList';
-import { capabilities, capabilityNames } from '../../../src/capabilities';
-import { keyWord, optionName } from '../../../src/capabilities/commandText';
-import { agentTools } from '../../../src/manifest/ids';
-import { keyFromInput } from '../../../src/report/keyInput';
-import { runCommandLine } from '../../support/commandLine';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { seededRandom } from '../../support/seededRandom';
+import { agentsMayUse } from '#agents/agentAccess';
+import { agentFields, tools } from '#agents/toolList';
+import { keyWord, optionName } from '#capabilities/commandText';
+import { capabilities, capabilityNames } from '#capabilities/index';
+import { agentTools } from '#manifest/ids';
+import { keyFromInput } from '#report/keyInput';
+import { runCommandLine } from '#test/support/commandLine';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { seededRandom } from '#test/support/seededRandom';
 
 const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { type SshQuestion, serveQuestions } from '../../../src/sources/tunnels/askpass';
-import { writeAskpass } from '../../../src/sources/tunnels/askpassProgram';
-import { run } from '../../support/processes';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { type SshQuestion, serveQuestions } from '#sources/tunnels/askpass';
+import { writeAskpass } from '#sources/tunnels/askpassProgram';
+import { run } from '#test/support/processes';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('the askpass program for OpenSSH for Windows', () => {
   it('passes any question as text, and gets an answer only with the token', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { normalize } from 'node:path';
-import { parseConnections } from '../../../src/sources/settings/parseConnections';
-import { fieldsOf, suggestedName, usualKeyFiles } from '../../../src/vscode/connections/connectionDraft';
+import { parseConnections } from '#sources/settings/parseConnections';
+import { fieldsOf, suggestedName, usualKeyFiles } from '#vscode/connections/connectionDraft';
 
 describe('fieldsOf', () => {
   it('leaves out what is off or empty', () => {

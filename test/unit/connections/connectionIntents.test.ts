@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { storedIntents, storeIntents } from '../../../src/vscode/shared/connections/connectionIntents';
-import { ConnectionManager } from '../../../src/vscode/shared/connections/connectionManager';
-import { MemoryReader } from '../../support/memoryReader';
-import { memoryStorage } from '../../support/memoryStorage';
-import { readerSource } from '../../support/sources';
+import { MemoryReader } from '#test/support/memoryReader';
+import { memoryStorage } from '#test/support/memoryStorage';
+import { readerSource } from '#test/support/sources';
+import { storedIntents, storeIntents } from '#vscode/shared/connections/connectionIntents';
+import { ConnectionManager } from '#vscode/shared/connections/connectionManager';
 
 const configurations = ['used', 'closed', 'new'].map(id => ({ id, name: id, endpoints: [] }));
 

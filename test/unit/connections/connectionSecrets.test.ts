@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { ConnectionSecrets } from '../../../src/vscode/shared/connections/connectionSecrets';
-import { memoryStorage } from '../../support/memoryStorage';
+import { memoryStorage } from '#test/support/memoryStorage';
+import { ConnectionSecrets } from '#vscode/shared/connections/connectionSecrets';
 
 const one = 'http://10.0.0.1:2379';
 const two = 'http://10.0.0.2:2379';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { clusterSource } from '../../../src/capabilities/source';
-import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { ClusterHistory } from '../../../src/core/etcd/internal/clusterHistory';
-import { ConnectionSession } from '../../../src/vscode/shared/connections/connectionSession';
+import { clusterSource } from '#capabilities/source';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { ClusterHistory } from '#core/etcd/internal/clusterHistory';
+import { ConnectionSession } from '#vscode/shared/connections/connectionSession';
 
 describe('the session of a connection', () => {
   it('does not connect forever where its endpoints belong to different clusters', async () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { flagName, settingNames, variableName } from '../../../src/sources/etcdctl/settingTable';
-import { findClusters, isCommand, readCommand } from '../../../src/vscode/connections/foundClusters';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { flagName, settingNames, variableName } from '#sources/etcdctl/settingTable';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { findClusters, isCommand, readCommand } from '#vscode/connections/foundClusters';
 
 const nowhere = '/nonexistent/etcd';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { findRelation } from '../../../src/capabilities/sameCluster';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { MemoryReader } from '../../support/memoryReader';
-import { readerSource } from '../../support/sources';
+import { findRelation } from '#capabilities/sameCluster';
+import { bytesFromText } from '#core/base/bytes';
+import { MemoryReader } from '#test/support/memoryReader';
+import { readerSource } from '#test/support/sources';
 
 describe('whether two keyspaces are of the same cluster', () => {
   const storeOf = (uids: Readonly<Record<string, string>>) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { OpenSnapshots } from '../../../src/vscode/shared/connections/snapshot/snapshotList';
-import { memoryStorage } from '../../support/memoryStorage';
+import { memoryStorage } from '#test/support/memoryStorage';
+import { OpenSnapshots } from '#vscode/shared/connections/snapshot/snapshotList';
 
 const entry = { id: 'snapshot-0', name: 'a.db', path: '/a.db' };
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type FormAnswer, runSteps, type Step } from '../../../src/vscode/connections/stepSequence';
+import { type FormAnswer, runSteps, type Step } from '#vscode/connections/stepSequence';
 
 interface State {
   readonly name: string;

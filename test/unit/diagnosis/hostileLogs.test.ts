@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { listFormats } from '../../../src/capabilities/answer';
-import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
-import { presentItems } from '../../../src/core/base/collections';
-import { LogReader } from '../../../src/core/diagnosis/internal/logs/logReader';
-import { diagnoseTexts, filesOfCase, printDiagnosis } from '../../support/troubleCases';
-import { skipOnWindows } from '../../support/windows';
+import { listFormats } from '#capabilities/answer';
+import { diagnoseCapability } from '#capabilities/diagnosis/index';
+import { presentItems } from '#core/base/collections';
+import { LogReader } from '#core/diagnosis/internal/logs/logReader';
+import { diagnoseTexts, filesOfCase, printDiagnosis } from '#test/support/troubleCases';
+import { skipOnWindows } from '#test/support/windows';
 
 const line = (level: string, msg: string, fields: object = {}) =>
   JSON.stringify({ level, ts: '2026-12-26T12:00:00Z', msg, ...fields });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { diagnoseTexts, printDiagnosis, type Texts } from '../../support/troubleCases';
+import { diagnoseTexts, printDiagnosis, type Texts } from '#test/support/troubleCases';
 
 const json = (level: string, ts: string, msg: string, fields: object = {}) =>
   JSON.stringify({ level, ts, msg, ...fields });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { diagnoseTexts, printDiagnosis } from '../../support/troubleCases';
+import { diagnoseTexts, printDiagnosis } from '#test/support/troubleCases';
 
 const json = (level: string, msg: string, fields: object = {}, indent = 0) =>
   JSON.stringify({ level, ts: '2026-12-26T12:00:00Z', msg, ...fields }, null, indent);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { datastoreErrors, hostileMessages, leak, ordinaryMessages } from '../../support/hostileMessages';
-import { diagnoseTexts, printDiagnosis } from '../../support/troubleCases';
+import { datastoreErrors, hostileMessages, leak, ordinaryMessages } from '#test/support/hostileMessages';
+import { diagnoseTexts, printDiagnosis } from '#test/support/troubleCases';
 
 const ofK3s = (message: string) =>
   `Mar 02 09:00:00 cp-1 k3s[7]: time="2026-03-02T09:00:00Z" level=fatal msg=${JSON.stringify(message)}`;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { listFormats } from '../../../src/capabilities/answer';
-import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
-import { copyRequestLimit } from '../../../src/core/keyspace/copyKeyspace';
-import { makeCertificates } from '../../support/etcd/certificates';
-import { diagnoseTexts, filesOfCase, printDiagnosis, type Texts, truths } from '../../support/troubleCases';
+import { listFormats } from '#capabilities/answer';
+import { diagnoseCapability } from '#capabilities/diagnosis/index';
+import { copyRequestLimit } from '#core/keyspace/copyKeyspace';
+import { makeCertificates } from '#test/support/etcd/certificates';
+import { diagnoseTexts, filesOfCase, printDiagnosis, type Texts, truths } from '#test/support/troubleCases';
 
 const idsOf = async (texts: Texts, now?: string) => (await diagnoseTexts(texts, now)).causes.map(({ id }) => id).sort();
 const reportOf = async (name: string) =>

@@ -1,9 +1,9 @@
 /** Cuts the recorded cases down to what people paste, and brings what the answer asks for. */
 
 import assert from 'node:assert/strict';
-import { chooseRequest, type NextRequest } from '../../../src/capabilities/diagnosis/nextRequest';
-import type { Diagnosis } from '../../../src/core/diagnosis/diagnose';
-import { diagnoseTexts, filesOfCase, type Texts, type Truth, truths } from '../../support/troubleCases';
+import { chooseRequest, type NextRequest } from '#capabilities/diagnosis/nextRequest';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import { diagnoseTexts, filesOfCase, type Texts, type Truth, truths } from '#test/support/troubleCases';
 
 const isLog = (name: string) => /\.log$|journal/.test(name);
 const lastLines = (text: string, count: number) => text.trimEnd().split('\n').slice(-count).join('\n');

@@ -1,11 +1,11 @@
 /** All messages here are made up, so no rule can know them. */
 
 import assert from 'node:assert/strict';
-import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
-import { chooseRequest } from '../../../src/capabilities/diagnosis/nextRequest';
-import { textOfReport } from '../../../src/report/writers/reportText';
-import { type LogEntry, logFormats, logWrappers, startOfEtcd } from '../../support/logForms';
-import { diagnoseTexts, printDiagnosis } from '../../support/troubleCases';
+import { diagnoseCapability } from '#capabilities/diagnosis/index';
+import { chooseRequest } from '#capabilities/diagnosis/nextRequest';
+import { textOfReport } from '#report/writers/reportText';
+import { type LogEntry, logFormats, logWrappers, startOfEtcd } from '#test/support/logForms';
+import { diagnoseTexts, printDiagnosis } from '#test/support/troubleCases';
 
 const diagnoseLines = (...lines: readonly string[]) => diagnoseTexts({ stdin: lines.join('\n') });
 const reportOf = async (...lines: readonly string[]) =>

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { type AuditInput, AuditRows, auditCapability, unfinishedView } from '../../../src/capabilities/encryption';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { AnyReport } from '../../../src/report/reportView';
-import { MemoryReader } from '../../support/memoryReader';
-import { runToAnswer } from '../../support/runInTest';
-import { readerSource } from '../../support/sources';
+import { type AuditInput, AuditRows, auditCapability, unfinishedView } from '#capabilities/encryption/index';
+import { bytesFromText } from '#core/base/bytes';
+import type { AnyReport } from '#report/reportView';
+import { MemoryReader } from '#test/support/memoryReader';
+import { runToAnswer } from '#test/support/runInTest';
+import { readerSource } from '#test/support/sources';
 
 function audit(input: AuditInput, host: Parameters<typeof runToAnswer>[3] = { medium: 'tab' }) {
   const reader = new MemoryReader();

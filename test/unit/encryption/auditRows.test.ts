@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type AuditRow, AuditRows } from '../../../src/capabilities/encryption/audit/auditRows';
-import type { ListQuery } from '../../../src/report/reportView';
+import { type AuditRow, AuditRows } from '#capabilities/encryption/audit/auditRows';
+import type { ListQuery } from '#report/reportView';
 
 const query: ListQuery = { from: 0, limit: 100, sort: 'name', descending: false, text: '' };
 

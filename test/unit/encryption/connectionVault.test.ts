@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ConnectionVault } from '../../../src/capabilities/encryption/shared/connectionVault';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { ConnectionVault } from '#capabilities/encryption/shared/connectionVault';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const text = (resource: string) =>
   `{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [${resource}], providers: [{identity: {}}]}]}`;

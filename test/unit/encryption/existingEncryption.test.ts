@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { containsEncrypted } from '../../../src/vscode/encryption/keyRollout/existingEncryption';
-import { MemoryReader } from '../../support/memoryReader';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { MemoryReader } from '#test/support/memoryReader';
+import { containsEncrypted } from '#vscode/encryption/keyRollout/existingEncryption';
 
 const plain = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');
 const encrypted = concatBytes(bytesFromText('k8s:enc:secretbox:v1:key1:'), new Uint8Array(randomBytes(200)));

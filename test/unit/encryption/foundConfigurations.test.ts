@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { findConfigurations } from '../../../src/vscode/shared/atRest/foundConfigurations';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { findConfigurations } from '#vscode/shared/atRest/foundConfigurations';
 
 describe('finding an EncryptionConfiguration', () => {
   let root: string;

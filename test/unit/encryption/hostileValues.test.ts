@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { auditObjects } from '../../../src/capabilities/encryption/audit/auditObjects';
-import { AuditRows } from '../../../src/capabilities/encryption/audit/auditRows';
-import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
-import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { encryptAtRest } from '../../../src/core/encryption/encryptAtRest';
-import type { EncryptionConfiguration } from '../../../src/core/encryption/encryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
-import { type KeyChange, MemoryReader } from '../../support/memoryReader';
+import { auditObjects } from '#capabilities/encryption/audit/auditObjects';
+import { AuditRows } from '#capabilities/encryption/audit/auditRows';
+import { viewOfReport } from '#capabilities/encryption/audit/viewOfReport';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { encryptAtRest } from '#core/encryption/encryptAtRest';
+import type { EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import { type KeyChange, MemoryReader } from '#test/support/memoryReader';
 import { assertBounded } from '../protocol/assertBounded';
 
 const plain = bytesFromText('{"apiVersion":"v1","kind":"Secret","metadata":{}}');

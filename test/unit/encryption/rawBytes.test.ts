@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { parseAtRest } from '../../../src/core/encryption/parseAtRest';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { envelopeFacts, labelledEnvelope, labelledPlaintext } from '../../../src/vscode/encryption/audit/byteLabels';
-import { type LabelledBytes, rawBytesText } from '../../../src/vscode/encryption/audit/rawBytesText';
-import { storedKeys } from '../../support/kubernetesA';
+import { parseAtRest } from '#core/encryption/parseAtRest';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { storedKeys } from '#test/support/kubernetesA';
+import { envelopeFacts, labelledEnvelope, labelledPlaintext } from '#vscode/encryption/audit/byteLabels';
+import { type LabelledBytes, rawBytesText } from '#vscode/encryption/audit/rawBytesText';
 
 const stored = new Map(storedKeys().map(({ key, value }) => [Buffer.from(key).toString(), { key, value }]));
 

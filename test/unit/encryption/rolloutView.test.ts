@@ -1,12 +1,8 @@
 import assert from 'node:assert/strict';
-import type { RolloutFacts, RolloutFile } from '../../../src/capabilities/encryption/keyRollout/rolloutSteps';
-import {
-  canCreateNextFile,
-  isComplete,
-  rolloutView,
-} from '../../../src/capabilities/encryption/keyRollout/rolloutView';
-import type { KeyUse, KeyUseReport } from '../../../src/core/encryption/keyUse';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
+import type { RolloutFacts, RolloutFile } from '#capabilities/encryption/keyRollout/rolloutSteps';
+import { canCreateNextFile, isComplete, rolloutView } from '#capabilities/encryption/keyRollout/rolloutView';
+import type { KeyUse, KeyUseReport } from '#core/encryption/keyUse';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
 
 const file: RolloutFile = {
   path: '/home/me/encryption.step-2.yaml',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { earlierVerdict } from '../../../src/capabilities/encryption/audit/auditTabView';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { auditOf, savedAudit } from '../../../src/vscode/encryption/audit/savedAudit';
+import { earlierVerdict } from '#capabilities/encryption/audit/auditTabView';
+import { bytesFromText } from '#core/base/bytes';
+import { auditOf, savedAudit } from '#vscode/encryption/audit/savedAudit';
 
 const request = {
   connectionId: 'a',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { VerdictMemory } from '../../../src/vscode/encryption/audit/verdictMemory';
-import type { Memory } from '../../../src/vscode/shared/services';
+import { VerdictMemory } from '#vscode/encryption/audit/verdictMemory';
+import type { Memory } from '#vscode/shared/services';
 
 const verdict = {
   level: 'bad',

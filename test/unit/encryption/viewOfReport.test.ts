@@ -2,30 +2,26 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { expectationOf } from '../../../src/capabilities/encryption/audit/atRestState';
-import { csvOfExport, jsonOfExport } from '../../../src/capabilities/encryption/audit/auditCapability';
-import {
-  type AuditedCluster,
-  type AuditRecord,
-  auditDocument,
-} from '../../../src/capabilities/encryption/audit/auditDocument';
-import { auditObjects } from '../../../src/capabilities/encryption/audit/auditObjects';
-import { AuditRows } from '../../../src/capabilities/encryption/audit/auditRows';
-import type { FindingView } from '../../../src/capabilities/encryption/audit/auditView';
-import { findingView } from '../../../src/capabilities/encryption/audit/findingTexts';
-import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
-import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { auditEncryption } from '../../../src/core/encryption/auditEncryption';
-import type { AuditReport } from '../../../src/core/encryption/auditReport';
-import { createEncryptionConfiguration } from '../../../src/core/encryption/createEncryptionConfiguration';
-import { encryptAtRest } from '../../../src/core/encryption/encryptAtRest';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
-import { jsonText } from '../../../src/report/writers/dataFormats';
-import { htmlOfReport } from '../../../src/report/writers/reportHtml';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { storedKeys } from '../../support/kubernetesA';
-import { MemoryReader } from '../../support/memoryReader';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { expectationOf } from '#capabilities/encryption/audit/atRestState';
+import { csvOfExport, jsonOfExport } from '#capabilities/encryption/audit/auditCapability';
+import { type AuditedCluster, type AuditRecord, auditDocument } from '#capabilities/encryption/audit/auditDocument';
+import { auditObjects } from '#capabilities/encryption/audit/auditObjects';
+import { AuditRows } from '#capabilities/encryption/audit/auditRows';
+import type { FindingView } from '#capabilities/encryption/audit/auditView';
+import { findingView } from '#capabilities/encryption/audit/findingTexts';
+import { viewOfReport } from '#capabilities/encryption/audit/viewOfReport';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { auditEncryption } from '#core/encryption/auditEncryption';
+import type { AuditReport } from '#core/encryption/auditReport';
+import { createEncryptionConfiguration } from '#core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '#core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import { jsonText } from '#report/writers/dataFormats';
+import { htmlOfReport } from '#report/writers/reportHtml';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { storedKeys } from '#test/support/kubernetesA';
+import { MemoryReader } from '#test/support/memoryReader';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 /** A value as the plugin `cloud` has it, whatever plugin wrote it. */
 function renamed(value: Uint8Array): Uint8Array {

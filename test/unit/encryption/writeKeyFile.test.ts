@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writeKeyFile } from '../../../src/vscode/encryption/keyRollout/writeKeyFile';
-import { temporaryFolder } from '../../support/temporaryFolder';
-import { skipOnWindows } from '../../support/windows';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { skipOnWindows } from '#test/support/windows';
+import { writeKeyFile } from '#vscode/encryption/keyRollout/writeKeyFile';
 
 describe('a file with keys', () => {
   let directory: string;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { statusSymbols } from '../../../src/capabilities/health/checks/healthVerdict';
-import { checkViews } from '../../../src/capabilities/health/checks/healthView';
-import { advisoryTexts } from '../../../src/capabilities/health/checks/texts/consistencyTexts';
-import { advisories, advisoriesCheckedOn } from '../../../src/core/health/advisories';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { type HealthFacts, knownFact, type MemberFacts } from '../../../src/core/health/healthFacts';
-import type { CheckMeasures } from '../../../src/core/health/healthReport';
-import { healthFacts, memberFacts, statusFacts, three, timeout, unreachable } from '../../support/healthFacts';
+import { statusSymbols } from '#capabilities/health/checks/healthVerdict';
+import { checkViews } from '#capabilities/health/checks/healthView';
+import { advisoryTexts } from '#capabilities/health/checks/texts/consistencyTexts';
+import { advisories, advisoriesCheckedOn } from '#core/health/advisories';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import { type HealthFacts, knownFact, type MemberFacts } from '#core/health/healthFacts';
+import type { CheckMeasures } from '#core/health/healthReport';
+import { healthFacts, memberFacts, statusFacts, three, timeout, unreachable } from '#test/support/healthFacts';
 import { reportText, wording } from './reportText';
 import { checkIds, sampleCheck, sampleResult } from './samples';
 

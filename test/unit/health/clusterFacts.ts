@@ -1,10 +1,10 @@
-import type { ViewContext } from '../../../src/capabilities/health/members/viewContext';
-import type { MemberStatus } from '../../../src/core/etcd/memberStatus';
-import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
-import type { Histogram } from '../../../src/core/health/histogram';
-import type { MemberMetrics } from '../../../src/core/health/memberMetrics';
-import { wasNotAsked } from '../../../src/core/health/quorum';
-import { defaultThresholds } from '../../../src/core/health/thresholds';
+import type { ViewContext } from '#capabilities/health/members/viewContext';
+import type { MemberStatus } from '#core/etcd/memberStatus';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import type { Histogram } from '#core/health/histogram';
+import type { MemberMetrics } from '#core/health/memberMetrics';
+import { wasNotAsked } from '#core/health/quorum';
+import { defaultThresholds } from '#core/health/thresholds';
 
 export const takenAt = Date.UTC(2026, 10, 21, 3, 0, 0);
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
-import type { SampleView } from '../../../src/report/membersView';
-import { ClusterMemory } from '../../../src/vscode/health/dashboard/clusterMemory';
-import { ClusterWatch, type Sample } from '../../../src/vscode/health/dashboard/clusterWatch';
-import { eventually } from '../../support/eventually';
+import { EtcdscopeError } from '#core/base/errors';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import type { SampleView } from '#report/membersView';
+import { eventually } from '#test/support/eventually';
+import { ClusterMemory } from '#vscode/health/dashboard/clusterMemory';
+import { ClusterWatch, type Sample } from '#vscode/health/dashboard/clusterWatch';
 import { answering, clusterOf, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
 
 /** A cluster that answers when it is told to. */

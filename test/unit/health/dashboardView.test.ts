@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
-import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
-import { type HealthThresholds, thresholdsWith } from '../../../src/core/health/thresholds';
+import { clusterView } from '#capabilities/health/members/dashboardView';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import { type HealthThresholds, thresholdsWith } from '#core/health/thresholds';
 import { assertBounded } from '../protocol/assertBounded';
 import { answering, clusterOf, context, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
 

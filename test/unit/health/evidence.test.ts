@@ -1,18 +1,18 @@
 /** Advice that a fact at hand makes specific. The situations are from public issue trackers. */
 import assert from 'node:assert/strict';
-import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
-import { terminatingFinding } from '../../../src/capabilities/maintenance/leftovers/leftoverFindings';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { CheckStatus } from '../../../src/core/health/checkResult';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import type { HealthFacts } from '../../../src/core/health/healthFacts';
-import { findLeftovers } from '../../../src/core/inspection/findLeftovers';
-import type { JsonObject } from '../../../src/core/kubernetes/json';
-import { largestField } from '../../../src/core/kubernetes/largestField';
-import { textOfReport } from '../../../src/report/writers/reportText';
-import { assertIncludes } from '../../support/eventually';
-import { healthFacts, memberFacts, metricsFacts, statusFacts, statusOf, timeout } from '../../support/healthFacts';
-import { MemoryReader } from '../../support/memoryReader';
+import { healthReport } from '#capabilities/health/checks/healthReportView';
+import { terminatingFinding } from '#capabilities/maintenance/leftovers/leftoverFindings';
+import { bytesFromText } from '#core/base/bytes';
+import type { CheckStatus } from '#core/health/checkResult';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { HealthFacts } from '#core/health/healthFacts';
+import { findLeftovers } from '#core/inspection/findLeftovers';
+import type { JsonObject } from '#core/kubernetes/json';
+import { largestField } from '#core/kubernetes/largestField';
+import { textOfReport } from '#report/writers/reportText';
+import { assertIncludes } from '#test/support/eventually';
+import { healthFacts, memberFacts, metricsFacts, statusFacts, statusOf, timeout } from '#test/support/healthFacts';
+import { MemoryReader } from '#test/support/memoryReader';
 import { sampleCheck, sampleResult } from './samples';
 
 function textOf(facts: HealthFacts): string {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { HealthChecks } from '../../../src/vscode/health/healthChecks';
+import { HealthChecks } from '#vscode/health/healthChecks';
 import { sampleCheck, sampleResult } from './samples';
 
 /** A promise, and what settles it. */

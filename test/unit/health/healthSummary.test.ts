@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { healthExport } from '../../../src/capabilities/health/checks/healthOutcome';
-import { healthSummary } from '../../../src/capabilities/health/checks/healthSummary';
-import { quantityText } from '../../../src/capabilities/health/checks/texts/measureText';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import { jsonText } from '../../../src/report/writers/dataFormats';
+import { healthExport } from '#capabilities/health/checks/healthOutcome';
+import { healthSummary } from '#capabilities/health/checks/healthSummary';
+import { quantityText } from '#capabilities/health/checks/texts/measureText';
+import { EtcdscopeError } from '#core/base/errors';
+import { jsonText } from '#report/writers/dataFormats';
 import { reportText, wording } from './reportText';
 import { sampleCheck, sampleMember, sampleResult } from './samples';
 

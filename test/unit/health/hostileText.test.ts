@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { healthSummary } from '../../../src/capabilities/health/checks/healthSummary';
-import { shellWord } from '../../../src/core/base/shellQuoting';
-import { knownFact } from '../../../src/core/health/healthFacts';
-import type { HealthCheck } from '../../../src/core/health/healthReport';
-import { etcdctlCommand } from '../../../src/report/etcdctlCommand';
-import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from '../../../src/report/writers/markdownText';
+import { healthSummary } from '#capabilities/health/checks/healthSummary';
+import { shellWord } from '#core/base/shellQuoting';
+import { knownFact } from '#core/health/healthFacts';
+import type { HealthCheck } from '#core/health/healthReport';
+import { etcdctlCommand } from '#report/etcdctlCommand';
+import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from '#report/writers/markdownText';
 import { reportText, wording } from './reportText';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from './samples';
 

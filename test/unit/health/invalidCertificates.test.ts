@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
-import type { ErrorCode } from '../../../src/core/base/errors';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { healthFacts, memberFacts, timeout, unreachable } from '../../support/healthFacts';
+import { healthReport } from '#capabilities/health/checks/healthReportView';
+import type { ErrorCode } from '#core/base/errors';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { healthFacts, memberFacts, timeout, unreachable } from '#test/support/healthFacts';
 
 function reportWith(code: ErrorCode, first = memberFacts(1n, { linearizableRead: { problem: timeout } })): string {
   const refused = (id: bigint) => ({ ...unreachable(id), status: { problem: { code, facts: {} } } });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
-import { KnownMembers } from '../../../src/vscode/health/dashboard/clusterMemory';
-import { healthFacts, takenAt, timeout } from '../../support/healthFacts';
+import { clusterView } from '#capabilities/health/members/dashboardView';
+import { healthFacts, takenAt, timeout } from '#test/support/healthFacts';
+import { KnownMembers } from '#vscode/health/dashboard/clusterMemory';
 import { context } from './clusterFacts';
 
 describe('the dashboard of a cluster of which no member is reachable', () => {

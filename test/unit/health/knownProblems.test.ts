@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import type { HealthOutcome } from '../../../src/capabilities/health/checks/healthOutcome';
-import { verdictReason } from '../../../src/capabilities/health/checks/healthVerdict';
-import { checkViews } from '../../../src/capabilities/health/checks/healthView';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import { KnownProblems } from '../../../src/vscode/health/knownProblems';
+import type { HealthOutcome } from '#capabilities/health/checks/healthOutcome';
+import { verdictReason } from '#capabilities/health/checks/healthVerdict';
+import { checkViews } from '#capabilities/health/checks/healthView';
+import { EtcdscopeError } from '#core/base/errors';
+import { KnownProblems } from '#vscode/health/knownProblems';
 import { sampleCheck, sampleResult } from './samples';
 
 const plaintext = sampleCheck('secretsEncryption', 'critical');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
-import { memberText } from '../../../src/capabilities/health/members/statusJson';
-import { factLabels } from '../../../src/report/membersView';
+import { clusterView } from '#capabilities/health/members/dashboardView';
+import { memberText } from '#capabilities/health/members/statusJson';
+import { factLabels } from '#report/membersView';
 import { answering, clusterOf, context, unreachable } from './clusterFacts';
 
 const labels = factLabels({ t: message => message });

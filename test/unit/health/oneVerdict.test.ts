@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { levelOfStatus } from '../../../src/report/verdictLevels';
-import { healthFacts, memberFacts, metricsFacts, timeout, unreachable } from '../../support/healthFacts';
+import { clusterView } from '#capabilities/health/members/dashboardView';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import { levelOfStatus } from '#report/verdictLevels';
+import { healthFacts, memberFacts, metricsFacts, timeout, unreachable } from '#test/support/healthFacts';
 import { context } from './clusterFacts';
 
 describe('the health report and the dashboard', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { HealthChecks } from '../../../src/vscode/health/healthChecks';
-import { OutdatedReports } from '../../../src/vscode/health/outdatedReports';
-import type { Connection } from '../../../src/vscode/shared/connections/connection';
-import { eventually } from '../../support/eventually';
+import { eventually } from '#test/support/eventually';
+import { HealthChecks } from '#vscode/health/healthChecks';
+import { OutdatedReports } from '#vscode/health/outdatedReports';
+import type { Connection } from '#vscode/shared/connections/connection';
 import { sampleResult } from './samples';
 
 describe('the report of a cluster whose condition changes', () => {

@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict';
-import { checkViews } from '../../../src/capabilities/health/checks/healthView';
-import {
-  type ClusterKnowledge,
-  isHealthOvertaken,
-  overviewView,
-} from '../../../src/capabilities/health/overview/overviewView';
-import { encryptionTile, recountedAudit } from '../../../src/capabilities/health/overview/savedTiles';
-import { allClustersText, summaryOfCluster } from '../../../src/capabilities/health/shared/clusterSummary';
-import { resultsOf, type SavedCheck, withResult } from '../../../src/capabilities/health/shared/savedResults';
-import { knownFact } from '../../../src/core/health/healthFacts';
-import { knowledge } from '../../support/overviewKnowledge';
+import { checkViews } from '#capabilities/health/checks/healthView';
+import { type ClusterKnowledge, isHealthOvertaken, overviewView } from '#capabilities/health/overview/overviewView';
+import { encryptionTile, recountedAudit } from '#capabilities/health/overview/savedTiles';
+import { allClustersText, summaryOfCluster } from '#capabilities/health/shared/clusterSummary';
+import { resultsOf, type SavedCheck, withResult } from '#capabilities/health/shared/savedResults';
+import { knownFact } from '#core/health/healthFacts';
+import { knowledge } from '#test/support/overviewKnowledge';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from './samples';
 
 const day = 86_400_000;

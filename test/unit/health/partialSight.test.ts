@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { healthSummary } from '../../../src/capabilities/health/checks/healthSummary';
-import { checkViews } from '../../../src/capabilities/health/checks/healthView';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import type { HealthFacts, MemberFacts } from '../../../src/core/health/healthFacts';
-import { healthFacts, memberFacts, metricsFacts, three, timeout, unreachable } from '../../support/healthFacts';
+import { healthSummary } from '#capabilities/health/checks/healthSummary';
+import { checkViews } from '#capabilities/health/checks/healthView';
+import { EtcdscopeError } from '#core/base/errors';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { HealthFacts, MemberFacts } from '#core/health/healthFacts';
+import { healthFacts, memberFacts, metricsFacts, three, timeout, unreachable } from '#test/support/healthFacts';
 import { reportText, wording } from './reportText';
 
 const configuration = { id: 'prod', name: 'production', endpoints: ['http://10.0.0.1:2379'] };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { quorumView } from '../../../src/capabilities/health/members/quorumView';
-import type { MemberFacts } from '../../../src/core/health/healthFacts';
+import { quorumView } from '#capabilities/health/members/quorumView';
+import type { MemberFacts } from '#core/health/healthFacts';
 import { answering, clusterOf, context, statusOf, unreachable } from './clusterFacts';
 
 describe('the quorum in words', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import { Rechecks } from '../../../src/vscode/health/rechecks';
+import { Rechecks } from '#vscode/health/rechecks';
 
 const minute = 60_000;
 

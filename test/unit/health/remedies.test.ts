@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import type { HealthFacts } from '../../../src/core/health/healthFacts';
-import type { Button } from '../../../src/report/buttons';
-import type { ReportFinding } from '../../../src/report/reportView';
-import { allTook, memberFacts, metricsFacts, three, unreachable } from '../../support/healthFacts';
+import { healthReport } from '#capabilities/health/checks/healthReportView';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { HealthFacts } from '#core/health/healthFacts';
+import type { Button } from '#report/buttons';
+import type { ReportFinding } from '#report/reportView';
+import { allTook, memberFacts, metricsFacts, three, unreachable } from '#test/support/healthFacts';
 import { wording } from './reportText';
 import { sampleResult } from './samples';
 

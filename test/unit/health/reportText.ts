@@ -1,6 +1,6 @@
-import type { HealthOutcome } from '../../../src/capabilities/health/checks/healthOutcome';
-import { healthReport, type ReportOptions } from '../../../src/capabilities/health/checks/healthReportView';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
+import type { HealthOutcome } from '#capabilities/health/checks/healthOutcome';
+import { healthReport, type ReportOptions } from '#capabilities/health/checks/healthReportView';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
 
 export const wording = { connections: { all: [] } };
 

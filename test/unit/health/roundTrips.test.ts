@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { RoundTrips } from '../../../src/core/etcd/roundTrips';
+import { RoundTrips } from '#core/etcd/roundTrips';
 
 describe('the round trip of a link', () => {
   it('does not include the time in which this process is busy', async () => {

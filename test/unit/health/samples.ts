@@ -1,11 +1,11 @@
-import type { HealthResult } from '../../../src/capabilities/health/checks/healthOutcome';
-import type { MemberStatus } from '../../../src/core/etcd/memberStatus';
-import type { CheckStatus, MemberFinding } from '../../../src/core/health/checkResult';
-import { areaOfCheck } from '../../../src/core/health/checkTraits';
-import { type HealthFacts, knownFact, type MemberFacts, notAskedFact } from '../../../src/core/health/healthFacts';
-import type { CheckId, CheckMeasures, CheckOf, HealthCheck, HealthReport } from '../../../src/core/health/healthReport';
-import { worstStatus } from '../../../src/core/health/internal/checks/checkTools';
-import { defaultThresholds } from '../../../src/core/health/thresholds';
+import type { HealthResult } from '#capabilities/health/checks/healthOutcome';
+import type { MemberStatus } from '#core/etcd/memberStatus';
+import type { CheckStatus, MemberFinding } from '#core/health/checkResult';
+import { areaOfCheck } from '#core/health/checkTraits';
+import { type HealthFacts, knownFact, type MemberFacts, notAskedFact } from '#core/health/healthFacts';
+import type { CheckId, CheckMeasures, CheckOf, HealthCheck, HealthReport } from '#core/health/healthReport';
+import { worstStatus } from '#core/health/internal/checks/checkTools';
+import { defaultThresholds } from '#core/health/thresholds';
 
 /** What each check may have measured: a new check has no text to be tested until it stands here. */
 export const sampleMeasures: CheckMeasures = {

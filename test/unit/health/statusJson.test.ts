@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { statusJson } from '../../../src/capabilities/health/members/statusJson';
+import { statusJson } from '#capabilities/health/members/statusJson';
 import { answering, clusterOf, statusOf, unreachable } from './clusterFacts';
 
 describe('the status of members as JSON', () => {

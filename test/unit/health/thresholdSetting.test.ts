@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseThresholds } from '../../../src/capabilities/health/checks/thresholdSetting';
-import { defaultThresholds } from '../../../src/core/health/thresholds';
-import { settings } from '../../../src/manifest/ids';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { parseThresholds } from '#capabilities/health/checks/thresholdSetting';
+import { defaultThresholds } from '#core/health/thresholds';
+import { settings } from '#manifest/ids';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 interface Manifest {
   readonly contributes: {

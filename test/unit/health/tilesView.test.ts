@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { tilesView } from '../../../src/capabilities/health/members/tilesView';
+import { tilesView } from '#capabilities/health/members/tilesView';
 import { answering, clusterOf, context, statusOf, unreachable } from './clusterFacts';
 
 describe('the figures at a glance', () => {

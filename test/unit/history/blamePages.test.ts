@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { blameCapability } from '../../../src/capabilities/history/blame/blameCapability';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { MemoryReader } from '../../support/memoryReader';
-import { runToResult } from '../../support/runInTest';
-import { readerSource } from '../../support/sources';
+import { blameCapability } from '#capabilities/history/blame/blameCapability';
+import { bytesFromText } from '#core/base/bytes';
+import { MemoryReader } from '#test/support/memoryReader';
+import { runToResult } from '#test/support/runInTest';
+import { readerSource } from '#test/support/sources';
 
 describe('the blame of an object with many fields', () => {
   const key = '/registry/example.com/apps/shop/web';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { listFormats } from '../../../src/capabilities/answer';
-import { blameCapability, whatChangedCapability, whyCapability } from '../../../src/capabilities/history';
-import { presentItems } from '../../../src/core/base/collections';
-import { hasCode } from '../../../src/core/base/errors';
-import type { AuditEntry } from '../../../src/core/kubernetes/auditLog';
-import { runToResult } from '../../support/runInTest';
+import { listFormats } from '#capabilities/answer';
+import { blameCapability, whatChangedCapability, whyCapability } from '#capabilities/history/index';
+import { presentItems } from '#core/base/collections';
+import { hasCode } from '#core/base/errors';
+import type { AuditEntry } from '#core/kubernetes/auditLog';
+import { runToResult } from '#test/support/runInTest';
 import { audited, keysOf, openRecordedLog, pathOf, readRecording, textOf, withSource } from './incidentTimelines';
 
 describe('the cause of a recorded incident, after a compaction,', function () {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { runCommandLine } from '../../support/commandLine';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { runCommandLine } from '#test/support/commandLine';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 describe('an incident that is only seconds old @slow', () => {
   const run = async (name: string, since: string, ...words: string[]) => {

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
-import { type Timeline, type TimelineInput, whatChangedCapability } from '../../../src/capabilities/history';
-import type { Host } from '../../../src/capabilities/runCapability';
-import type { Source } from '../../../src/capabilities/source';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { textOfReport } from '../../../src/report/writers/reportText';
-import { openAuditLog } from '../../../src/sources/diagnostics';
-import { openFileSource } from '../../../src/sources/openFileSource';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { runToResult } from '../../support/runInTest';
+import { type Timeline, type TimelineInput, whatChangedCapability } from '#capabilities/history/index';
+import type { Host } from '#capabilities/runCapability';
+import type { Source } from '#capabilities/source';
+import { keyText } from '#core/keyspace/keyText';
+import { textOfReport } from '#report/writers/reportText';
+import { openAuditLog } from '#sources/diagnostics/index';
+import { openFileSource } from '#sources/openFileSource';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { runToResult } from '#test/support/runInTest';
 
 export const pathOf = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', name);
 export const textOf = (timeline: Timeline) => textOfReport(whatChangedCapability.report(timeline));

@@ -1,17 +1,12 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import {
-  blameCapability,
-  historyCapability,
-  whatChangedCapability,
-  whyCapability,
-} from '../../../src/capabilities/history';
-import { resolveName } from '../../../src/capabilities/search/shared/resolveName';
-import { hasCode } from '../../../src/core/base/errors';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { textOfReport } from '../../../src/report/writers/reportText';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { runToResult } from '../../support/runInTest';
+import { blameCapability, historyCapability, whatChangedCapability, whyCapability } from '#capabilities/history/index';
+import { resolveName } from '#capabilities/search/shared/resolveName';
+import { hasCode } from '#core/base/errors';
+import { keyText } from '#core/keyspace/keyText';
+import { textOfReport } from '#report/writers/reportText';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { runToResult } from '#test/support/runInTest';
 import { audited, keysOf, pathOf, readRecording, textOf, withSource } from './incidentTimelines';
 
 /** The start of the span, the key of the cause, and what the report says about it. */

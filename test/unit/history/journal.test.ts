@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { stepSentence } from '../../../src/capabilities/maintenance/operations/stepTexts';
-import { Emitter } from '../../../src/core/base/emitter';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { ClusterCondition } from '../../../src/core/health/quorum';
-import type { Connection } from '../../../src/vscode/shared/connections/connection';
-import { Journal } from '../../../src/vscode/shared/storedJournal';
+import { stepSentence } from '#capabilities/maintenance/operations/stepTexts';
+import { Emitter } from '#core/base/emitter';
+import { EtcdscopeError } from '#core/base/errors';
+import type { ClusterCondition } from '#core/health/quorum';
+import type { Connection } from '#vscode/shared/connections/connection';
+import { Journal } from '#vscode/shared/storedJournal';
 
 describe('the journal of what etcdscope has seen and done', () => {
   let stored: string;

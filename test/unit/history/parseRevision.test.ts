@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { parseRevision, parseTime } from '../../../src/capabilities/resolveRevision';
+import { parseRevision, parseTime } from '#capabilities/resolveRevision';
 
 describe('a time that a user enters', () => {
   const now = new Date(2026, 11, 20, 3, 0, 30);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { revisionAtTime, timeOfRevision } from '../../../src/capabilities/revisionTimes';
-import { utcSpanText } from '../../../src/capabilities/timeSpanTexts';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import { jsonLine } from '../../../src/report/writers/dataFormats';
-import { MemoryReader } from '../../support/memoryReader';
+import { revisionAtTime, timeOfRevision } from '#capabilities/revisionTimes';
+import { utcSpanText } from '#capabilities/timeSpanTexts';
+import { bytesFromText } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { jsonLine } from '#report/writers/dataFormats';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const start = Date.UTC(2026, 0, 1);
 const minute = 60_000;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { readRevisionDetails } from '../../../src/capabilities/history/revisionDetails';
-import { revisionRows, type SourcedRevision } from '../../../src/capabilities/history/revisionRow';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { storedEvents } from '../../support/kubernetesA';
-import { MemoryReader } from '../../support/memoryReader';
-import { type SealedValues, sealedValues } from '../../support/sealedValues';
+import { readRevisionDetails } from '#capabilities/history/revisionDetails';
+import { revisionRows, type SourcedRevision } from '#capabilities/history/revisionRow';
+import { bytesFromText } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { storedEvents } from '#test/support/kubernetesA';
+import { MemoryReader } from '#test/support/memoryReader';
+import { type SealedValues, sealedValues } from '#test/support/sealedValues';
 
 const written = (seconds: number) => `2026-01-01T00:00:0${seconds}Z`;
 

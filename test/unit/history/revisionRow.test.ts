@@ -5,10 +5,10 @@ import {
   revisionRows,
   rowWords,
   type SourcedRevision,
-} from '../../../src/capabilities/history/revisionRow';
-import { orderTimes } from '../../../src/capabilities/history/revisionRowTimes';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { KeyRevision } from '../../../src/core/keyspace/liveHistory';
+} from '#capabilities/history/revisionRow';
+import { orderTimes } from '#capabilities/history/revisionRowTimes';
+import { bytesFromText } from '#core/base/bytes';
+import type { KeyRevision } from '#core/keyspace/liveHistory';
 
 const target = { connectionId: 'a', key: bytesFromText('/key') };
 

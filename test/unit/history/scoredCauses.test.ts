@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { runCommandLine } from '../../support/commandLine';
-import { listQuestions, scoreAnswer } from '../../support/scoredIncidents';
+import { runCommandLine } from '#test/support/commandLine';
+import { listQuestions, scoreAnswer } from '#test/support/scoredIncidents';
 
 describe('an incident that was staged without knowledge of the code @slow', function () {
   this.timeout(60_000);

@@ -3,17 +3,17 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
-import { isStoppedController } from '../../../src/core/inspection/alarmingChanges';
-import type { ChangeTimeline } from '../../../src/core/inspection/changeTimeline';
-import { isCauseRole } from '../../../src/core/inspection/internal/whatChanged/causes/assignRoles';
-import { findUnpulledImage } from '../../../src/core/inspection/internal/whatChanged/focus';
-import { whatChanged } from '../../../src/core/inspection/whatChanged';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { openFileSource } from '../../../src/sources/openFileSource';
-import { runCommandLine } from '../../support/commandLine';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import { isStoppedController } from '#core/inspection/alarmingChanges';
+import type { ChangeTimeline } from '#core/inspection/changeTimeline';
+import { isCauseRole } from '#core/inspection/internal/whatChanged/causes/assignRoles';
+import { findUnpulledImage } from '#core/inspection/internal/whatChanged/focus';
+import { whatChanged } from '#core/inspection/whatChanged';
+import { keyText } from '#core/keyspace/keyText';
+import { openFileSource } from '#sources/openFileSource';
+import { runCommandLine } from '#test/support/commandLine';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 const folder = join(repositoryRoot, 'test/fixtures/incidents');
 const maxQuestions = 2;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { etcdctlForKey, type KeyCommand, type Shell, shellOf } from '../../../src/vscode/agents/etcdctlForKey';
+import { bytesFromText } from '#core/base/bytes';
+import { etcdctlForKey, type KeyCommand, type Shell, shellOf } from '#vscode/agents/etcdctlForKey';
 
 const endpoints = ['http://a:1'];
 const write = (

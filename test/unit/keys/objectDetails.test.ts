@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { detailsOfValue } from '../../../src/capabilities/keys/shared/objectDetails';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { storedKeys } from '../../support/kubernetesA';
+import { detailsOfValue } from '#capabilities/keys/shared/objectDetails';
+import { bytesFromText } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { storedKeys } from '#test/support/kubernetesA';
 
 const stored = new Map(storedKeys().map(({ key, value }) => [Buffer.from(key).toString(), value]));
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { outcomeSentences } from '../../../src/capabilities/keys/outcomeSentences';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { AppliedChange } from '../../../src/core/writes/applyChanges';
+import { outcomeSentences } from '#capabilities/keys/outcomeSentences';
+import { bytesFromText } from '#core/base/bytes';
+import type { AppliedChange } from '#core/writes/applyChanges';
 
 const applied = (outcome: AppliedChange['outcome'], value?: Uint8Array): AppliedChange => ({
   change: { key: bytesFromText('/a'), lease: 0n, ...(value && { value }) },

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { parsePairs, suggestedPair } from '../../../src/vscode/keys/replacementPairs';
+import { parsePairs, suggestedPair } from '#vscode/keys/replacementPairs';
 
 describe('the texts to replace in copied values', () => {
   const pairs = (input: string) => parsePairs(input)?.map(({ query, replacement }) => [query.text, replacement]);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { type FreeSpaceState, freeSpaceView } from '../../../src/capabilities/maintenance/operations/freeSpaceView';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { HealthFacts } from '../../../src/core/health/healthFacts';
-import { planFreeSpace } from '../../../src/core/operations/planFreeSpace';
-import type { StepReport } from '../../../src/core/operations/runPlan';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
+import { type FreeSpaceState, freeSpaceView } from '#capabilities/maintenance/operations/freeSpaceView';
+import { EtcdscopeError } from '#core/base/errors';
+import type { HealthFacts } from '#core/health/healthFacts';
+import { planFreeSpace } from '#core/operations/planFreeSpace';
+import type { StepReport } from '#core/operations/runPlan';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
 import {
   healthFacts,
   memberFacts,
@@ -13,7 +13,7 @@ import {
   takenAt,
   timeout,
   unreachable,
-} from '../../support/healthFacts';
+} from '#test/support/healthFacts';
 
 const mebibyte = 1024 ** 2;
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { type LeftoverCheck, leftoverView } from '../../../src/capabilities/maintenance/leftovers/leftoverView';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { findLeftovers } from '../../../src/core/inspection/findLeftovers';
-import { about } from '../../../src/report/buttons';
-import { MemoryReader } from '../../support/memoryReader';
+import { type LeftoverCheck, leftoverView } from '#capabilities/maintenance/leftovers/leftoverView';
+import { bytesFromText } from '#core/base/bytes';
+import { findLeftovers } from '#core/inspection/findLeftovers';
+import { about } from '#report/buttons';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const objectOf = (metadata: object) =>
   bytesFromText(JSON.stringify({ kind: 'ConfigMap', apiVersion: 'v1', metadata: { uid: 'a1', ...metadata } }));

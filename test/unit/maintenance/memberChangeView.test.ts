@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { memberChangeView } from '../../../src/capabilities/maintenance/operations/memberChangeView';
-import { assumeSetup } from '../../../src/core/nodes/distributions';
-import { launchCommand } from '../../../src/core/nodes/internal/drivers/launchCommand';
-import type { NodeSetup } from '../../../src/core/nodes/nodeSetup';
-import type { MemberChange } from '../../../src/core/operations/plan';
-import { planMemberChange } from '../../../src/core/operations/planMembers';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../support/healthFacts';
+import { memberChangeView } from '#capabilities/maintenance/operations/memberChangeView';
+import { assumeSetup } from '#core/nodes/distributions';
+import { launchCommand } from '#core/nodes/internal/drivers/launchCommand';
+import type { NodeSetup } from '#core/nodes/nodeSetup';
+import type { MemberChange } from '#core/operations/plan';
+import { planMemberChange } from '#core/operations/planMembers';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { healthFacts, memberFacts, metricsFacts, unreachable } from '#test/support/healthFacts';
 
 const peerUrls = ['https://10.0.0.9:2380'];
 

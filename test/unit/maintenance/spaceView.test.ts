@@ -1,17 +1,13 @@
 import assert from 'node:assert/strict';
-import {
-  type EarlierAnalysis,
-  type SpaceAnalysis,
-  timeLeft,
-} from '../../../src/capabilities/maintenance/space/spaceAnalysis';
-import { type SpaceButton, spaceView } from '../../../src/capabilities/maintenance/space/spaceView';
-import { presentItems } from '../../../src/core/base/collections';
-import { measureSpace } from '../../../src/core/inspection/measureSpace';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { about, type ReportButton } from '../../../src/report/buttons';
-import type { ReportArea } from '../../../src/report/reportView';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { MemoryReader } from '../../support/memoryReader';
+import { type EarlierAnalysis, type SpaceAnalysis, timeLeft } from '#capabilities/maintenance/space/spaceAnalysis';
+import { type SpaceButton, spaceView } from '#capabilities/maintenance/space/spaceView';
+import { presentItems } from '#core/base/collections';
+import { measureSpace } from '#core/inspection/measureSpace';
+import { keyText } from '#core/keyspace/keyText';
+import { about, type ReportButton } from '#report/buttons';
+import type { ReportArea } from '#report/reportView';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const day = 24 * 3600 * 1000;
 const mebibyte = 1024 ** 2;

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import type { UpgradeCheck } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeConcerns';
-import { unusedFinding } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeFindings';
-import { upgradeView } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeView';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { type CustomResourceVersions, storedVersions } from '../../../src/core/inspection/storedVersions';
-import { about } from '../../../src/report/buttons';
-import { MemoryReader } from '../../support/memoryReader';
-import { runInPowerShell } from '../../support/powerShell';
+import type { UpgradeCheck } from '#capabilities/maintenance/kubernetesUpgrade/upgradeConcerns';
+import { unusedFinding } from '#capabilities/maintenance/kubernetesUpgrade/upgradeFindings';
+import { upgradeView } from '#capabilities/maintenance/kubernetesUpgrade/upgradeView';
+import { bytesFromText } from '#core/base/bytes';
+import { type CustomResourceVersions, storedVersions } from '#core/inspection/storedVersions';
+import { about } from '#report/buttons';
+import { MemoryReader } from '#test/support/memoryReader';
+import { runInPowerShell } from '#test/support/powerShell';
 
 type Stored = Readonly<Record<string, readonly [apiVersion: string, kind: string]>>;
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { commands } from '../../../src/manifest/commands';
-import { generateManifest, generateTexts, type MenuItem } from '../../../src/manifest/generateManifest';
-import { extensionId, keyScheme, replacementScheme, settings, views } from '../../../src/manifest/ids';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { commands } from '#manifest/commands';
+import { generateManifest, generateTexts, type MenuItem } from '#manifest/generateManifest';
+import { extensionId, keyScheme, replacementScheme, settings, views } from '#manifest/ids';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 interface Manifest {
   readonly name: string;

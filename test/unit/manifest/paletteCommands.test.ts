@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { commandList } from '../../../src/manifest/commandList';
-import { type CommandName, commands } from '../../../src/manifest/commands';
-import { contextKeys } from '../../../src/manifest/ids';
-import type { CommandEntry } from '../../../src/manifest/menuPlaces';
-import { inPalette } from '../../../src/manifest/paletteList';
-import { offeredTasks } from '../../../src/vscode/tasks/taskList';
-import { declaredCommands, paletteCommands, taskOf } from '../../support/declaredCommands';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { commandList } from '#manifest/commandList';
+import { type CommandName, commands } from '#manifest/commands';
+import { contextKeys } from '#manifest/ids';
+import type { CommandEntry } from '#manifest/menuPlaces';
+import { inPalette } from '#manifest/paletteList';
+import { declaredCommands, paletteCommands, taskOf } from '#test/support/declaredCommands';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { offeredTasks } from '#vscode/tasks/taskList';
 
 /** Evaluates what `when` clauses of the palette consist of: `&&` and `!`. */
 function holds(when: string, context: readonly string[]): boolean {

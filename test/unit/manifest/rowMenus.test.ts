@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { contextKeys } from '../../../src/manifest/ids';
-import { submenus as declaredSubmenus } from '../../support/declaredCommands';
-import { assertGolden } from '../../support/goldenFile';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { contextKeys } from '#manifest/ids';
+import { submenus as declaredSubmenus } from '#test/support/declaredCommands';
+import { assertGolden } from '#test/support/goldenFile';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 interface MenuItem {
   readonly command?: string;

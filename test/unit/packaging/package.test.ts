@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { commands } from '../../../src/manifest/commands';
-import { fileOfPart, inputsLoadedWith, loadedWith, readOutputs } from '../../support/builtFiles';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { skip } from '../../support/skip';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { commands } from '#manifest/commands';
+import { fileOfPart, inputsLoadedWith, loadedWith, readOutputs } from '#test/support/builtFiles';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { readZipDirectory, type ZipEntry } from './zipDirectory';
 
 const packageFile = join(repositoryRoot, 'dist/etcdscope.vsix');

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import { Emitter } from '../../../src/core/base/emitter';
-import { count, list, nothing, record, text } from '../../../src/core/base/shape';
-import { contract, type Handlers, unchecked } from '../../../src/protocol/contract';
-import { HostClient, RequestError } from '../../../src/protocol/hostClient';
-import type { Failure, Port } from '../../../src/protocol/messages';
-import { Peer } from '../../../src/protocol/peer';
+import { Emitter } from '#core/base/emitter';
+import { count, list, nothing, record, text } from '#core/base/shape';
+import { contract, type Handlers, unchecked } from '#protocol/contract';
+import { HostClient, RequestError } from '#protocol/hostClient';
+import type { Failure, Port } from '#protocol/messages';
+import { Peer } from '#protocol/peer';
 
 const messages = contract({
   toHost: {

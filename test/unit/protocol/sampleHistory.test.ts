@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { SampleHistory } from '../../../src/protocol/sampleHistory';
-import { maxMembers, maxSamples, type SampleView, seriesNames } from '../../../src/report/membersView';
+import { SampleHistory } from '#protocol/sampleHistory';
+import { maxMembers, maxSamples, type SampleView, seriesNames } from '#report/membersView';
 
 const hour = 3_600_000;
 

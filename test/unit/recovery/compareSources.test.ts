@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { compareSources } from '../../../src/capabilities/recovery/compare/compareSources';
-import { bytesFromText, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
-import { plainCodec } from '../../../src/core/writes/valueCodec';
-import { MemoryReader } from '../../support/memoryReader';
-import { readerSource } from '../../support/sources';
+import { compareSources } from '#capabilities/recovery/compare/compareSources';
+import { bytesFromText, emptyBytes, textFromBytes } from '#core/base/bytes';
+import { plainCodec } from '#core/writes/valueCodec';
+import { MemoryReader } from '#test/support/memoryReader';
+import { readerSource } from '#test/support/sources';
 
 const kubeSystem = '/registry/namespaces/kube-system';
 const namespaceWith = (uid: string) =>

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { type ListedComparison, listComparison } from '../../../src/capabilities/recovery/compare/compareSources';
-import type { ComparisonRequest } from '../../../src/capabilities/recovery/compare/comparisonRequest';
-import { differenceLines, maxListed } from '../../../src/capabilities/recovery/compare/differenceList';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import type { EtcdscopeError } from '../../../src/core/base/errors';
-import { plainCodec } from '../../../src/core/writes/valueCodec';
-import { MemoryReader } from '../../support/memoryReader';
-import { readerSource } from '../../support/sources';
+import { type ListedComparison, listComparison } from '#capabilities/recovery/compare/compareSources';
+import type { ComparisonRequest } from '#capabilities/recovery/compare/comparisonRequest';
+import { differenceLines, maxListed } from '#capabilities/recovery/compare/differenceList';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import type { EtcdscopeError } from '#core/base/errors';
+import { plainCodec } from '#core/writes/valueCodec';
+import { MemoryReader } from '#test/support/memoryReader';
+import { readerSource } from '#test/support/sources';
 
 function comparing(left: MemoryReader, right: MemoryReader, request: Partial<ComparisonRequest> = {}) {
   const whole = { left: { connectionId: 'left' }, right: { connectionId: 'right' }, prefix: emptyBytes, ...request };

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { maxListed } from '#capabilities/recovery/compare/differenceList';
 import {
   type ComparisonButton,
   type DiffInput,
@@ -6,15 +7,14 @@ import {
   type Selection,
   selectDifferences,
   undescribedRows,
-} from '../../../src/capabilities/recovery';
-import { maxListed } from '../../../src/capabilities/recovery/compare/differenceList';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { about } from '../../../src/report/buttons';
-import type { ReportView } from '../../../src/report/reportView';
-import { textOfReport } from '../../../src/report/writers/reportText';
-import { MemoryReader } from '../../support/memoryReader';
-import { runToAnswer } from '../../support/runInTest';
-import { readerSource } from '../../support/sources';
+} from '#capabilities/recovery/index';
+import { bytesFromText } from '#core/base/bytes';
+import { about } from '#report/buttons';
+import type { ReportView } from '#report/reportView';
+import { textOfReport } from '#report/writers/reportText';
+import { MemoryReader } from '#test/support/memoryReader';
+import { runToAnswer } from '#test/support/runInTest';
+import { readerSource } from '#test/support/sources';
 
 const compare = (reader: MemoryReader, input: DiffInput) => runToAnswer(diffCapability, readerSource(reader), input);
 

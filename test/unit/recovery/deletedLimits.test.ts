@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { deletedCapability } from '../../../src/capabilities/recovery/deleted/listDeletedCapability';
-import type { SearchedSource } from '../../../src/capabilities/recovery/deleted/locateDeleted';
-import { emptyBytes } from '../../../src/core/base/bytes';
-import { HeldStates } from '../../../src/core/keyspace/heldStates';
-import { openFileSource } from '../../../src/sources/openFileSource';
-import { deletedKey, searchedSource, viewOfDeleted } from '../../support/deletedKeys';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { runToAnswer } from '../../support/runInTest';
+import { deletedCapability } from '#capabilities/recovery/deleted/listDeletedCapability';
+import type { SearchedSource } from '#capabilities/recovery/deleted/locateDeleted';
+import { emptyBytes } from '#core/base/bytes';
+import { HeldStates } from '#core/keyspace/heldStates';
+import { openFileSource } from '#sources/openFileSource';
+import { deletedKey, searchedSource, viewOfDeleted } from '#test/support/deletedKeys';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { runToAnswer } from '#test/support/runInTest';
 
 describe('the report Deleted', () => {
   const viewOf = (kinds: readonly SearchedSource['kind'][]) => viewOfDeleted(kinds.map(kind => searchedSource(kind)));

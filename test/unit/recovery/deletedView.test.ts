@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { Concealer } from '../../../src/capabilities/concealer';
-import { groupText, readLinks } from '../../../src/capabilities/recovery/deleted/deletionGroups';
-import { locateDeleted, type SearchedSource } from '../../../src/capabilities/recovery/deleted/locateDeleted';
-import { deletedRows } from '../../../src/capabilities/recovery/deleted/selectDeleted';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import { HeldStates } from '../../../src/core/keyspace/heldStates';
-import { openFileSource } from '../../../src/sources/openFileSource';
-import { deletedKey, searchedSource, viewOfDeleted } from '../../support/deletedKeys';
-import { WrittenHistory } from '../../support/recordedIncidents';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { Concealer } from '#capabilities/concealer';
+import { groupText, readLinks } from '#capabilities/recovery/deleted/deletionGroups';
+import { locateDeleted, type SearchedSource } from '#capabilities/recovery/deleted/locateDeleted';
+import { deletedRows } from '#capabilities/recovery/deleted/selectDeleted';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { HeldStates } from '#core/keyspace/heldStates';
+import { openFileSource } from '#sources/openFileSource';
+import { deletedKey, searchedSource, viewOfDeleted } from '#test/support/deletedKeys';
+import { WrittenHistory } from '#test/support/recordedIncidents';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 describe('the report Deleted', () => {
   const rowsOf = (...sources: readonly SearchedSource[]) =>

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readLogActivity } from '../../../src/capabilities/recovery/logActivity/logActivity';
-import { logActivityView } from '../../../src/capabilities/recovery/logActivity/logActivityView';
-import { estimatesText } from '../../../src/capabilities/recovery/shared/logProblems';
-import { utcSpanText } from '../../../src/capabilities/timeSpanTexts';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { delimitersFrom } from '../../../src/core/keyspace/delimiters';
-import { openWriteAheadLog } from '../../../src/core/snapshot/openWriteAheadLog';
-import type { SnapshotStore } from '../../../src/core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '../../../src/core/snapshot/writeAheadLog';
-import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { readLogActivity } from '#capabilities/recovery/logActivity/logActivity';
+import { logActivityView } from '#capabilities/recovery/logActivity/logActivityView';
+import { estimatesText } from '#capabilities/recovery/shared/logProblems';
+import { utcSpanText } from '#capabilities/timeSpanTexts';
+import { bytesFromText } from '#core/base/bytes';
+import { delimitersFrom } from '#core/keyspace/delimiters';
+import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { LogWriter, message, put } from '../core/snapshot/logWriter';
 
 const start = Date.parse('2026-12-20T02:00:00Z');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { type Restoration, restoreNotes } from '../../../src/capabilities/recovery/restore/restoreNotes';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { KeyValue } from '../../../src/core/base/keyValue';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { type Restoration, restoreNotes } from '#capabilities/recovery/restore/restoreNotes';
+import { bytesFromText } from '#core/base/bytes';
+import type { KeyValue } from '#core/base/keyValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
 
 const key = bytesFromText('/registry/services/specs/shop/web');
 

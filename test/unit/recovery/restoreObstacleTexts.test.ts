@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { restoreObstacleTexts } from '../../../src/capabilities/recovery/restore/restoreObstacleTexts';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import type { Obstacles } from '../../../src/core/writes/restoreObstacles';
+import { restoreObstacleTexts } from '#capabilities/recovery/restore/restoreObstacleTexts';
+import { bytesFromText } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import type { Obstacles } from '#core/writes/restoreObstacles';
 
 const [web, api, claim, other, job] = [
   'services/specs/shop/web',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { isPartlyRestored } from '../../../src/core/repair/abandonRepair';
-import { converge } from '../../../src/core/repair/converge';
-import { isRepairUnfinished } from '../../../src/core/repair/earlierRepair';
+import { isPartlyRestored } from '#core/repair/abandonRepair';
+import { converge } from '#core/repair/converge';
+import { isRepairUnfinished } from '#core/repair/earlierRepair';
 import {
   type Decisions,
   followAdvice,
@@ -12,13 +12,13 @@ import {
   planCourse,
   type RepairAction,
   type RepairCourse,
-} from '../../../src/core/repair/nextAction';
-import type { ObservedCluster } from '../../../src/core/repair/observedCluster';
-import { addUnseenMembers, planAction, planNewCluster } from '../../../src/core/repair/planRepair';
-import type { RepairRefusal } from '../../../src/core/repair/repairRefusal';
-import { beginRun, continueRun, selectRemainingSteps, selectSteps } from '../../../src/core/repair/runRepair';
-import { type Fault, faults, ModelCluster } from '../../support/modelCluster';
-import { seededRandom } from '../../support/seededRandom';
+} from '#core/repair/nextAction';
+import type { ObservedCluster } from '#core/repair/observedCluster';
+import { addUnseenMembers, planAction, planNewCluster } from '#core/repair/planRepair';
+import type { RepairRefusal } from '#core/repair/repairRefusal';
+import { beginRun, continueRun, selectRemainingSteps, selectSteps } from '#core/repair/runRepair';
+import { type Fault, faults, ModelCluster } from '#test/support/modelCluster';
+import { seededRandom } from '#test/support/seededRandom';
 
 const allFaults = Object.keys(faults) as readonly Fault[];
 const backup = { revision: 5, time: 0, keys: 5 };

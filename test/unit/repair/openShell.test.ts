@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
-import type { NodeShell } from '../../../src/core/nodes/nodeShell';
-import { openShell } from '../../../src/sources/nodes/openShell';
-import { rejectsWith } from '../../support/etcd/rejectsWith';
-import { skip } from '../../support/skip';
+import type { NodeShell } from '#core/nodes/nodeShell';
+import { openShell } from '#sources/nodes/openShell';
+import { rejectsWith } from '#test/support/etcd/rejectsWith';
+import { skip } from '#test/support/skip';
 
 describe('the shell of a repair', () => {
   let shell: NodeShell;

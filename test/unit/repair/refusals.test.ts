@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { losesNoMore, type PreparedAction } from '../../../src/capabilities/diagnosis/repair/prepareAction';
-import { assumeSetup } from '../../../src/core/nodes/distributions';
-import type { Machine } from '../../../src/core/repair/machines';
-import { type Decisions, decideNextStep, isAction, type RepairAction } from '../../../src/core/repair/nextAction';
-import { findCertificateProblem } from '../../../src/core/repair/observeCluster';
-import type { ObservedCluster, ObservedMember } from '../../../src/core/repair/observedCluster';
-import { addUnseenMembers, planAction, planNewCluster } from '../../../src/core/repair/planRepair';
-import { beginRun } from '../../../src/core/repair/runRepair';
-import { type Fault, ModelCluster } from '../../support/modelCluster';
+import { losesNoMore, type PreparedAction } from '#capabilities/diagnosis/repair/prepareAction';
+import { assumeSetup } from '#core/nodes/distributions';
+import type { Machine } from '#core/repair/machines';
+import { type Decisions, decideNextStep, isAction, type RepairAction } from '#core/repair/nextAction';
+import { findCertificateProblem } from '#core/repair/observeCluster';
+import type { ObservedCluster, ObservedMember } from '#core/repair/observedCluster';
+import { addUnseenMembers, planAction, planNewCluster } from '#core/repair/planRepair';
+import { beginRun } from '#core/repair/runRepair';
+import { type Fault, ModelCluster } from '#test/support/modelCluster';
 
 const run = '20270101-000001';
 const backup = { revision: 5, time: 0, keys: 5 };

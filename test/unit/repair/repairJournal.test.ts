@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { assumeSetup } from '../../../src/core/nodes/distributions';
-import { writeCommands } from '../../../src/core/nodes/nodeScript';
-import { stepsOn } from '../../../src/core/nodes/nodeStep';
-import { joinExisting } from '../../../src/core/nodes/planRejoin';
+import { assumeSetup } from '#core/nodes/distributions';
+import { writeCommands } from '#core/nodes/nodeScript';
+import { stepsOn } from '#core/nodes/nodeStep';
+import { joinExisting } from '#core/nodes/planRejoin';
 import {
   findEarlierRepair,
   formatJournal,
   parseJournal,
   type RepairJournal,
-} from '../../../src/core/repair/internal/repairJournal';
-import { planParts, type RepairPlan } from '../../../src/core/repair/repairPlan';
-import { selectRemainingSteps, selectSteps } from '../../../src/core/repair/runRepair';
+} from '#core/repair/internal/repairJournal';
+import { planParts, type RepairPlan } from '#core/repair/repairPlan';
+import { selectRemainingSteps, selectSteps } from '#core/repair/runRepair';
 
 const hosts = ['a', 'b'];
 const nodes = hosts.map(name => assumeSetup('kubeadm', { name, peerUrl: `https://${name}:2380` }));

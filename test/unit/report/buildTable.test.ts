@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { buildTable } from '../../../src/report/buildTable';
+import { buildTable } from '#report/buildTable';
 
 describe('a table from columns', () => {
   const keys = [{ key: '/a', size: '1 KiB' }];

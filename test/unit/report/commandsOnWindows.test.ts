@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { copyCommand } from '../../../src/capabilities/logCopy';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { finalizeCommand } from '../../../src/core/kubernetes/kubectlCommands';
-import { etcdctlCommand } from '../../../src/report/etcdctlCommand';
-import { rewriteCommands } from '../../../src/report/rewriteCommands';
-import { runInPowerShell } from '../../support/powerShell';
-import { printedOnWindows } from '../../support/windows';
+import { copyCommand } from '#capabilities/logCopy';
+import { bytesFromText } from '#core/base/bytes';
+import { finalizeCommand } from '#core/kubernetes/kubectlCommands';
+import { etcdctlCommand } from '#report/etcdctlCommand';
+import { rewriteCommands } from '#report/rewriteCommands';
+import { runInPowerShell } from '#test/support/powerShell';
+import { printedOnWindows } from '#test/support/windows';
 
 describe('a command that is printed on Windows', () => {
   /** Fails if PowerShell itself would redirect anything. */

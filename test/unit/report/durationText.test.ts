@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { durationText } from '../../../src/report/messageText';
+import { durationText } from '#report/messageText';
 
 describe('a duration in English', () => {
   it('has the words that Intl gives it', () => {

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { type ErrorCode, type ErrorFacts, EtcdscopeError } from '../../../src/core/base/errors';
-import { type KeyRange, prefixRange } from '../../../src/core/base/keyRange';
-import { unitedSpans } from '../../../src/core/keyspace/limitedReader';
-import type { ReadableKeyspace, WritableKeys } from '../../../src/core/keyspace/readableKeyspace';
-import { errorTexts } from '../../../src/report/errors/allErrorTexts';
-import { errorSentence } from '../../../src/report/errors/errorSentences';
-import { errorSubject } from '../../../src/report/errors/errorSubject';
-import { plainSentence } from '../../../src/report/errors/plainSentence';
-import { withoutWindowAdvice } from '../../../src/report/errors/windowAdvice';
-import type { Connection } from '../../../src/vscode/shared/connections/connection';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { bytesFromText } from '#core/base/bytes';
+import { type ErrorCode, type ErrorFacts, EtcdscopeError } from '#core/base/errors';
+import { type KeyRange, prefixRange } from '#core/base/keyRange';
+import { unitedSpans } from '#core/keyspace/limitedReader';
+import type { ReadableKeyspace, WritableKeys } from '#core/keyspace/readableKeyspace';
+import { errorTexts } from '#report/errors/allErrorTexts';
+import { errorSentence } from '#report/errors/errorSentences';
+import { errorSubject } from '#report/errors/errorSubject';
+import { plainSentence } from '#report/errors/plainSentence';
+import { withoutWindowAdvice } from '#report/errors/windowAdvice';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import type { Connection } from '#vscode/shared/connections/connection';
 
 const endpoint = 'https://10.0.0.1:2379';
 const production: Connection = {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { shellWord } from '../../../src/core/base/shellQuoting';
-import { etcdctlCommand } from '../../../src/report/etcdctlCommand';
-import { runInPowerShell } from '../../support/powerShell';
-import { seededRandom } from '../../support/seededRandom';
-import { skipOnWindows } from '../../support/windows';
+import { shellWord } from '#core/base/shellQuoting';
+import { etcdctlCommand } from '#report/etcdctlCommand';
+import { runInPowerShell } from '#test/support/powerShell';
+import { seededRandom } from '#test/support/seededRandom';
+import { skipOnWindows } from '#test/support/windows';
 
 const parts = [..."'’‛“&|<>^$`\\!%;() a-{ö"];
 const random = seededRandom(35);

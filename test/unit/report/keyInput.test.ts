@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { hasCode } from '../../../src/core/base/errors';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { keyFromInput } from '../../../src/report/keyInput';
-import { seededRandom } from '../../support/seededRandom';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { keyText } from '#core/keyspace/keyText';
+import { keyFromInput } from '#report/keyInput';
+import { seededRandom } from '#test/support/seededRandom';
 
 describe('keyFromInput', () => {
   it('reads what keyText writes, for any bytes', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { nameText, shortened, withoutControls } from '../../../src/report/messageText';
-import { documentName, withoutLinks } from '../../../src/vscode/shared/dialogs/inertText';
+import { nameText, shortened, withoutControls } from '#report/messageText';
+import { documentName, withoutLinks } from '#vscode/shared/dialogs/inertText';
 
 /** What VS Code takes for a link in a message: text in brackets, right before an address in parentheses. */
 const link = /\[[^\]]+\]\((?:https?:\/\/|command:|file:)[^)\s]+/i;

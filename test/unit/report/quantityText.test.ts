@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { quantityText, shareText, type Unit } from '../../../src/report/quantityText';
+import { quantityText, shareText, type Unit } from '#report/quantityText';
 
 describe('quantities in words', () => {
   const table: readonly (readonly [value: number, unit: Unit, text: string])[] = [

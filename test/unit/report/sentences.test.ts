@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { sentencesOf, withoutPeriod } from '../../../src/report/sentences';
+import { sentencesOf, withoutPeriod } from '#report/sentences';
 
 describe('the sentences of a text', () => {
   it('end with the period of their language', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { goodIfSeen, unconfirmed, type Verdict } from '../../../src/report/verdict';
+import { goodIfSeen, unconfirmed, type Verdict } from '#report/verdict';
 
 describe('the verdict of a result that could not be renewed', () => {
   it('is never good, and stays as bad as it was', () => {

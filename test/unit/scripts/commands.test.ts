@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { importScript } from '../../support/repositoryRoot';
+import { importScript } from '#test/support/repositoryRoot';
 
 interface Commands {
   runWithOutput(

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mock } from 'node:test';
 import { parse } from 'yaml';
-import { importScript, repositoryRoot } from '../../support/repositoryRoot';
+import { importScript, repositoryRoot } from '#test/support/repositoryRoot';
 
 interface Suite {
   readonly name: string;

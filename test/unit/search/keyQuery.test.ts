@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { type KeyMatch, keyQuery } from '../../../src/capabilities/search/shared/keyQuery';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { keyPattern } from '../../../src/core/keyspace/keyPattern';
-import { keyText } from '../../../src/core/keyspace/keyText';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { storedKeys } from '../../support/kubernetesA';
+import { type KeyMatch, keyQuery } from '#capabilities/search/shared/keyQuery';
+import { bytesFromText } from '#core/base/bytes';
+import { keyPattern } from '#core/keyspace/keyPattern';
+import { keyText } from '#core/keyspace/keyText';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { storedKeys } from '#test/support/kubernetesA';
 
 const matchOf = (text: string, key: string) => keyQuery(text, registryPrefixes).matchOf(bytesFromText(key));
 

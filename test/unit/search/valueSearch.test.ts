@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import { searchValues } from '../../../src/core/inspection/searchValues';
-import type { ValueQuery } from '../../../src/core/kubernetes/valueQuery';
-import { ValueSearch } from '../../../src/vscode/search/values/valueSearch';
-import { MemoryReader } from '../../support/memoryReader';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { searchValues } from '#core/inspection/searchValues';
+import type { ValueQuery } from '#core/kubernetes/valueQuery';
+import { MemoryReader } from '#test/support/memoryReader';
+import { ValueSearch } from '#vscode/search/values/valueSearch';
 
 async function searched(query: ValueQuery, ...values: readonly string[]): Promise<ValueSearch> {
   const reader = new MemoryReader();

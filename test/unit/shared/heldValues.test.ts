@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { HeldValues } from '../../../src/vscode/shared/values/heldValues';
+import { bytesFromText } from '#core/base/bytes';
+import { HeldValues } from '#vscode/shared/values/heldValues';
 
 const target = { connectionId: 'a', key: bytesFromText('/a') };
 const keyValue = {

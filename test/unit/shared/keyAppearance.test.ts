@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { appearanceOfDirectory, appearanceOfKey } from '../../../src/vscode/shared/targets/keyAppearance';
+import { bytesFromText } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { appearanceOfDirectory, appearanceOfKey } from '#vscode/shared/targets/keyAppearance';
 
 describe('keyAppearance', () => {
   it('shows what a key is to Kubernetes', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { EtcdscopeError, hasCode } from '../../../src/core/base/errors';
-import { untilUnchanged } from '../../../src/vscode/shared/writes/keyChanges';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import { untilUnchanged } from '#vscode/shared/writes/keyChanges';
 
 describe('doing what was agreed to', () => {
   it('asks again for as long as somebody else was faster, and for nothing else', async () => {

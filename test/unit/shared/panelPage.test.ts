@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { panelPage } from '../../../src/vscode/shared/panels/panelPage';
+import { panelPage } from '#vscode/shared/panels/panelPage';
 
 const page = panelPage({
   script: 'https://host/a.js?x="&y',

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { Source } from '../../../src/capabilities/source';
-import { isPartlyReadable } from '../../../src/capabilities/sourceGaps';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyRange';
+import type { Source } from '#capabilities/source';
+import { isPartlyReadable } from '#capabilities/sourceGaps';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
 
 describe('a prefix for a user with limited permissions', () => {
   it('is partly readable unless a permission covers all of it', () => {

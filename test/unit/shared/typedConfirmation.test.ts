@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type ChangeExtent, textToType } from '../../../src/capabilities/typedConfirmation';
-import { bytesFromText } from '../../../src/core/base/bytes';
+import { type ChangeExtent, textToType } from '#capabilities/typedConfirmation';
+import { bytesFromText } from '#core/base/bytes';
 
 describe('what must be typed before a change', () => {
   const typed = (extent: ChangeExtent, production = false) => textToType({ name: 'dev', production }, extent);

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { watchFile } from '../../../src/vscode/shared/watchFile';
-import { eventually } from '../../support/eventually';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { eventually } from '#test/support/eventually';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { watchFile } from '#vscode/shared/watchFile';
 
 describe('a watched file', () => {
   it('is reported when it is created in new folders, changed and removed, but not while it is missing', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { withGaps } from '../../../src/capabilities/completeness';
-import type { ReportSection } from '../../../src/report/reportView';
+import { withGaps } from '#capabilities/completeness';
+import type { ReportSection } from '#report/reportView';
 
 describe('the gaps of a report', () => {
   const gap = 'The log lacks its beginning.';

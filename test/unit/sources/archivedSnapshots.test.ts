@@ -3,14 +3,14 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { deflateRawSync, gunzipSync } from 'node:zlib';
-import { findDatabase } from '../../../src/core/snapshot/findDatabase';
-import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import { unpackArchivedSnapshot } from '../../../src/sources/files/unpackLog';
-import { rejectsWith } from '../../support/etcd/rejectsWith';
-import { repositoryRoot } from '../../support/repositoryRoot';
-import { skip } from '../../support/skip';
-import { temporaryFolder } from '../../support/temporaryFolder';
-import { zipOf } from '../../support/zipOf';
+import { findDatabase } from '#core/snapshot/findDatabase';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import { unpackArchivedSnapshot } from '#sources/files/unpackLog';
+import { rejectsWith } from '#test/support/etcd/rejectsWith';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { zipOf } from '#test/support/zipOf';
 
 describe('backups in archives', () => {
   let directory: string;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { type FieldPath, type JsonValue, withValueAt } from '../../../src/core/kubernetes/json';
-import { chooseNode } from '../../../src/sources/tunnels/certificatePodPlan';
-import { staticEtcdPod } from '../../support/reach/kubeApi';
+import { type FieldPath, type JsonValue, withValueAt } from '#core/kubernetes/json';
+import { chooseNode } from '#sources/tunnels/certificatePodPlan';
+import { staticEtcdPod } from '#test/support/reach/kubeApi';
 
 const etcdPod = (node: string, path?: string): JsonValue => JSON.parse(JSON.stringify(staticEtcdPod(node, path)));
 

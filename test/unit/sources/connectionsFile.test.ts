@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { connectionsFileText, planImport } from '../../../src/sources/settings/connectionsFile';
-import { parseConnections } from '../../../src/sources/settings/parseConnections';
-import { importQuestion } from '../../../src/vscode/connections/importQuestion';
+import { connectionsFileText, planImport } from '#sources/settings/connectionsFile';
+import { parseConnections } from '#sources/settings/parseConnections';
+import { importQuestion } from '#vscode/connections/importQuestion';
 
 const production = { name: 'Production', endpoints: ['https://10.0.0.1:2379'], production: true, readOnly: true };
 const { connections } = parseConnections([

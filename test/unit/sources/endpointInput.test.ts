@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { parseEndpoint, schemeOf, splitEndpoints, usesTls } from '../../../src/sources/settings/endpointInput';
+import { parseEndpoint, schemeOf, splitEndpoints, usesTls } from '#sources/settings/endpointInput';
 
 describe('parseEndpoint', () => {
   it('gives the plain form', () => {

@@ -3,16 +3,16 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { gzipSync } from 'node:zlib';
-import { readHashedConfiguration, readKeyFile } from '../../../src/capabilities/encryption/shared/readConfiguration';
-import { exportedKeys } from '../../../src/capabilities/keys';
-import { readSchemaFile } from '../../../src/core/kubernetes/internal/messages/readSchemaFile';
-import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import { errorSentence } from '../../../src/report/errors/errorSentences';
-import { unpackLog } from '../../../src/sources/files/unpackLog';
-import { readTlsFiles } from '../../../src/sources/openConnection';
-import { readUserSettings } from '../../../src/sources/settings/userSettings';
-import { encodingsOfWindows } from '../../support/encodingsOfWindows';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { readHashedConfiguration, readKeyFile } from '#capabilities/encryption/shared/readConfiguration';
+import { exportedKeys } from '#capabilities/keys/index';
+import { readSchemaFile } from '#core/kubernetes/internal/messages/readSchemaFile';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import { errorSentence } from '#report/errors/errorSentences';
+import { unpackLog } from '#sources/files/unpackLog';
+import { readTlsFiles } from '#sources/openConnection';
+import { readUserSettings } from '#sources/settings/userSettings';
+import { encodingsOfWindows } from '#test/support/encodingsOfWindows';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const configuration = `apiVersion: apiserver.config.k8s.io/v1
 kind: EncryptionConfiguration

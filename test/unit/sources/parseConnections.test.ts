@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { makeConnectionId, parseConnections } from '../../../src/sources/settings/parseConnections';
+import { makeConnectionId, parseConnections } from '#sources/settings/parseConnections';
 
 const good = { id: 'good', name: 'Good', endpoints: ['https://10.0.0.1:2379'] };
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { hasCode } from '../../../src/core/base/errors';
-import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import { findCorruption } from '../../../src/sources/files/snapshotFile';
-import { seededRandom } from '../../support/seededRandom';
-import { temporaryFile } from '../../support/temporaryFolder';
+import { hasCode } from '#core/base/errors';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import { findCorruption } from '#sources/files/snapshotFile';
+import { seededRandom } from '#test/support/seededRandom';
+import { temporaryFile } from '#test/support/temporaryFolder';
 import { claimPages, writeDatabase } from '../core/snapshot/databaseWriter';
 import { etcdContent, randomHistory } from '../core/snapshot/storedHistory';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { sourceWords } from '../../../src/capabilities/commandText';
-import { parseEntry } from '../../../src/sources/settings/connectionEntry';
-import { connectionsFileText, planImport } from '../../../src/sources/settings/connectionsFile';
+import { sourceWords } from '#capabilities/commandText';
+import { parseEntry } from '#sources/settings/connectionEntry';
+import { connectionsFileText, planImport } from '#sources/settings/connectionsFile';
 
 const connection = { name: 'k0s', endpoints: ['https://127.0.0.1:2379'], ssh: ['cp1', 'cp2'] };
 const parse = (ssh: unknown) => parseEntry({ ...connection, ssh }, 'entry');

@@ -6,11 +6,11 @@ import { buffer } from 'node:stream/consumers';
 import type { Worker } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
 import { extract, type Header, pack } from 'tar-stream';
-import { maxHeaders } from '../../../src/core/snapshot/internal/archive/tarEntries';
-import { unpackLog } from '../../../src/sources/files/unpackLog';
-import { rejectsWith } from '../../support/etcd/rejectsWith';
-import { skip } from '../../support/skip';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { maxHeaders } from '#core/snapshot/internal/archive/tarEntries';
+import { unpackLog } from '#sources/files/unpackLog';
+import { rejectsWith } from '#test/support/etcd/rejectsWith';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const segment = '0000000000000000-0000000000000000.wal';
 const saved = '0000000000000002-0000000000000005.snap';

@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
-import { readFormat } from '../../../src/core/snapshot/unpacking';
-import { type UnpackingSizes, unpackSnapshot } from '../../../src/sources/files/unpackSnapshot';
-import { temporaryFolder } from '../../support/temporaryFolder';
+import { hasCode, isEtcdscopeError } from '#core/base/errors';
+import { readFormat } from '#core/snapshot/unpacking';
+import { type UnpackingSizes, unpackSnapshot } from '#sources/files/unpackSnapshot';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { claimPages, writeDatabase } from '../core/snapshot/databaseWriter';
 
 /** Several chunks long, and followed by a digest as the server sends it. */

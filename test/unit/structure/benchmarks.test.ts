@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 describe('the benchmarks', () => {
   it('load without a test runner @slow', async () => {

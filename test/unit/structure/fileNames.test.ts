@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 /** What a folder exports, and where a feature begins. */
 const everywhere: ReadonlySet<string> = new Set(['index.ts', 'register.ts']);

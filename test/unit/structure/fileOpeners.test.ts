@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 const importOfFiles = /^import (?!type )[^;]*? from '(?:node:)?fs(?:\/promises)?';$/gm;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, sep } from 'node:path';
-import { groupBy } from '../../../src/core/base/collections';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { groupBy } from '#core/base/collections';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 const base = ['src/core/base'];
 const sources = [...base, 'src/core/keyspace', 'src/core/kubernetes'];
@@ -160,7 +160,7 @@ function importsOf(from: string): readonly Import[] {
   const text = readFileSync(join(repositoryRoot, from), 'utf8');
   return [...text.matchAll(importStatement)].map(([, , type, statement, bare, dynamic]) => {
     const specifier = statement ?? bare ?? dynamic ?? '';
-    const to = specifier.startsWith('.') ? normalize(join(dirname(from), specifier)).replaceAll(sep, '/') : undefined;
+    const to = resolveImport(from, specifier);
     return {
       from,
       specifier,
@@ -169,6 +169,25 @@ function importsOf(from: string): readonly Import[] {
       isDynamic: dynamic !== undefined,
     };
   });
+}
+
+/** Returns the imported file or folder, without an ending; undefined for a package. */
+function resolveImport(from: string, specifier: string): string | undefined {
+  if (specifier.startsWith('.')) {
+    return normalize(join(dirname(from), specifier)).replaceAll(sep, '/');
+  }
+  if (!specifier.startsWith('#')) {
+    return undefined;
+  }
+  const path = specifier.slice(1).replace(/\/index$/, '');
+  return /^(media|test|package\.json)\b/.test(path) ? path : `src/${path}`;
+}
+
+/** Returns a folder such as `src/core` or `test/unit`. All pages are one layer, and so are the entry points in `src`. */
+function layerOf(path: string): string {
+  const [top = '', second = ''] = path.split('/');
+  const isFolder = top !== 'media' && existsSync(join(repositoryRoot, top, second)) && !second.includes('.');
+  return isFolder ? `${top}/${second}` : top;
 }
 
 function folderOf(file: string): string {
@@ -219,6 +238,13 @@ describe('the imports', () => {
       const folder = folderOf(from);
       return to !== undefined && ![folder, ...rulesFor(folder)].some(permitted => isIn(to, permitted));
     });
+    assert.deepEqual(wrong.map(described), []);
+  });
+
+  it('are relative within a layer, and begin with # between layers', () => {
+    const wrong = [...imports, ...importsBelow('test')].filter(
+      ({ from, to, specifier }) => to !== undefined && specifier.startsWith('.') !== (layerOf(to) === layerOf(from)),
+    );
     assert.deepEqual(wrong.map(described), []);
   });
 
@@ -306,7 +332,7 @@ describe('the imports', () => {
     const wrong = imports.filter(
       ({ from, to = '', isType }) => to === 'src/manifest/commandList' && !isIn(from, 'src/manifest') && !isType,
     );
-    assert.deepEqual(wrong.map(described), ['src/vscode/tasks/taskList.ts imports ../../manifest/commandList']);
+    assert.deepEqual(wrong.map(described), ['src/vscode/tasks/taskList.ts imports #manifest/commandList']);
   });
 
   it('keep each package in its place', () => {

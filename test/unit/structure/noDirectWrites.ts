@@ -1,11 +1,11 @@
 /** Checked by the compiler, and never run: what VS Code can reach has no method that changes a cluster. */
 
-import type { ApplyContext } from '../../../src/capabilities/clusterChange';
-import type { ChangedCluster } from '../../../src/capabilities/keys/shared/changedCluster';
-import type { ClusterSource } from '../../../src/capabilities/source';
-import { applyChanges, type ChangePlan, type Plan, runPlan } from '../../../src/core';
-import type { liveStore } from '../../../src/vscode/shared/connections/connectedSource';
-import type { Connections } from '../../../src/vscode/shared/connections/connection';
+import type { ApplyContext } from '#capabilities/clusterChange';
+import type { ChangedCluster } from '#capabilities/keys/shared/changedCluster';
+import type { ClusterSource } from '#capabilities/source';
+import { applyChanges, type ChangePlan, type Plan, runPlan } from '#core/index';
+import type { liveStore } from '#vscode/shared/connections/connectedSource';
+import type { Connections } from '#vscode/shared/connections/connection';
 
 declare const key: Uint8Array;
 declare const changePlan: ChangePlan;

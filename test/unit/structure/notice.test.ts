@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryRoot } from '../../support/repositoryRoot';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 describe('NOTICE', () => {
   it('names only paths of the repository that exist', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { abandonWaits, assertIncludes, assertSome, eventually, retryWhile } from '../../support/eventually';
+import { abandonWaits, assertIncludes, assertSome, eventually, retryWhile } from '#test/support/eventually';
 
 describe('a wait of a test', () => {
   it('repeats its check until it passes, and returns the result', async () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { placesThatReadEditors } from '../../../src/vscode/values/marks/chatContext';
+import { placesThatReadEditors } from '#vscode/values/marks/chatContext';
 
 function places(enabled: unknown, disableAIFeatures?: boolean): readonly string[] {
   const settings: Readonly<Record<string, unknown>> = {

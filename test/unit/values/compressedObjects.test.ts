@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { decodeOutput } from '../../../src/capabilities/browse';
-import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { replaceUids } from '../../../src/core/writes/internal/restoration/replaceUids';
-import { renderValue } from '../../../src/vscode/values/opening/renderDocument';
+import { decodeOutput } from '#capabilities/browse/index';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { replaceUids } from '#core/writes/internal/restoration/replaceUids';
+import { renderValue } from '#vscode/values/opening/renderDocument';
 
 const key = bytesFromText('/registry/deployments/shop/web');
 const uid = '0b0e7d52-3f4c-4a0e-9d55-0c1f6a2b7e11';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { encodeDocument } from '../../../src/capabilities/values/shared/encodeDocument';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { entriesOf, type ShownEntry } from '../../../src/core/kubernetes/dataEntries';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import type { JsonObject } from '../../../src/core/kubernetes/json';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { renderDataEntry, shownEntry } from '../../../src/vscode/values/opening/renderDataEntry';
-import { type SeededRandom, seededRandom } from '../../support/seededRandom';
+import { encodeDocument } from '#capabilities/values/shared/encodeDocument';
+import { bytesFromText } from '#core/base/bytes';
+import { entriesOf, type ShownEntry } from '#core/kubernetes/dataEntries';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import type { JsonObject } from '#core/kubernetes/json';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
+import { renderDataEntry, shownEntry } from '#vscode/values/opening/renderDataEntry';
 
 const key = bytesFromText('/registry/secrets/shop/a');
 const metadata = { name: 'a', namespace: 'shop', uid: '1' };

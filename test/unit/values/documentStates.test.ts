@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { DocumentStates } from '../../../src/vscode/values/documentStates';
-import { type BaseRevision, digestOfText } from '../../../src/vscode/values/saving/baseRevision';
+import { DocumentStates } from '#vscode/values/documentStates';
+import { type BaseRevision, digestOfText } from '#vscode/values/saving/baseRevision';
 
 const uri = 'etcd://test/key';
 

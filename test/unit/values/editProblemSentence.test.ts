@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { editProblemSentence } from '../../../src/capabilities/values/editProblemSentence';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { type EditProblem, isEditError } from '../../../src/core/kubernetes/editError';
-import { encodeEdit } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { renderYaml } from '../../../src/core/kubernetes/renderValue';
-import { storedKeys } from '../../support/kubernetesA';
+import { editProblemSentence } from '#capabilities/values/editProblemSentence';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { type EditProblem, isEditError } from '#core/kubernetes/editError';
+import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
+import { renderYaml } from '#core/kubernetes/renderValue';
+import { storedKeys } from '#test/support/kubernetesA';
 
 /** The sentences for an edit of a real Deployment. */
 function sentencesFor(from: RegExp, to: string): readonly string[] {

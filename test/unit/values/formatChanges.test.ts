@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { formatChanges } from '../../../src/core/kubernetes/formatChanges';
-import { renderHex } from '../../../src/core/kubernetes/renderHex';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { formatChanges } from '#core/kubernetes/formatChanges';
+import { renderHex } from '#core/kubernetes/renderHex';
 
 describe('the format of a value outside Kubernetes', () => {
   const decoded = (text: string) => decodeValue(emptyBytes, bytesFromText(text));

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { identityMismatches } from '../../../src/vscode/values/problems/identityMismatches';
-import { storedKeys } from '../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { storedKeys } from '#test/support/kubernetesA';
+import { identityMismatches } from '#vscode/values/problems/identityMismatches';
 
 function mismatches(key: string, object: object) {
   const value = bytesFromText(JSON.stringify(object));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { isDirectory, readDirectory } from '../../../src/vscode/values/fileSystem/keyDirectory';
-import { MemoryReader } from '../../support/memoryReader';
+import { MemoryReader } from '#test/support/memoryReader';
+import { isDirectory, readDirectory } from '#vscode/values/fileSystem/keyDirectory';
 
 describe('keys as folders', () => {
   const keys = ['/a', '/a/b', '/a//c', '/a/d/e', '/a/d', '//x', 'r', 'r/s', '/%'];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { keepLineEndings } from '../../../src/capabilities/values/lineEndings';
-import { positionOfByte } from '../../../src/capabilities/values/shared/encodeDocument';
-import { type SeededRandom, seededRandom } from '../../support/seededRandom';
+import { keepLineEndings } from '#capabilities/values/lineEndings';
+import { positionOfByte } from '#capabilities/values/shared/encodeDocument';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
 
 describe('keepLineEndings', () => {
   it('leaves texts with one kind of line ending to the editor', () => {

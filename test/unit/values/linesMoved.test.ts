@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { linesMoved } from '../../../src/vscode/values/problems/linesMoved';
+import { linesMoved } from '#vscode/values/problems/linesMoved';
 
 const span = (startLine: number, endLine = startLine) => ({
   start: { line: startLine, character: 0 },

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { Reference } from '../../../src/core/kubernetes/references';
-import { lookUpReferences } from '../../../src/vscode/values/references/lookUpReferences';
-import { MemoryReader } from '../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import type { Reference } from '#core/kubernetes/references';
+import { MemoryReader } from '#test/support/memoryReader';
+import { lookUpReferences } from '#vscode/values/references/lookUpReferences';
 
 function reference(...keys: readonly string[]): Reference {
   return { kind: 'Pod', name: 'a', path: ['a'], field: ['a'], isGuess: false, keys: keys.map(bytesFromText) };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { PairedReads } from '../../../src/vscode/values/fileSystem/pairedReads';
+import { PairedReads } from '#vscode/values/fileSystem/pairedReads';
 
 describe('PairedReads', () => {
   let reads: PairedReads<number>;

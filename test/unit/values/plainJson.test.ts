@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { encodeDocument, mergeDocument } from '../../../src/capabilities/values/shared/encodeDocument';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { presentItems } from '../../../src/core/base/collections';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { formatJson } from '../../../src/core/kubernetes/internal/plainJson/formatJson';
-import { mergeJson } from '../../../src/core/kubernetes/internal/plainJson/mergeJson';
-import { writeJsonLike } from '../../../src/core/kubernetes/internal/plainJson/writeJsonLike';
-import { matchValues } from '../../../src/core/kubernetes/internal/search/matchValues';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { renderValue } from '../../../src/vscode/values/opening/renderDocument';
-import { rejectsWith } from '../../support/etcd/rejectsWith';
-import { type SeededRandom, seededRandom } from '../../support/seededRandom';
+import { encodeDocument, mergeDocument } from '#capabilities/values/shared/encodeDocument';
+import { bytesFromText } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { formatJson } from '#core/kubernetes/internal/plainJson/formatJson';
+import { mergeJson } from '#core/kubernetes/internal/plainJson/mergeJson';
+import { writeJsonLike } from '#core/kubernetes/internal/plainJson/writeJsonLike';
+import { matchValues } from '#core/kubernetes/internal/search/matchValues';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { rejectsWith } from '#test/support/etcd/rejectsWith';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
+import { renderValue } from '#vscode/values/opening/renderDocument';
 
 /** A scalar as it is written, a list, or the fields of an object by their quoted names. */
 type Tree = string | readonly Tree[] | ReadonlyMap<string, Tree>;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import type { DocumentFormat } from '../../../src/vscode/shared/targets/keyUri';
-import { formatsOf, renderAs } from '../../../src/vscode/values/opening/renderAs';
-import { storedKeys } from '../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { storedKeys } from '#test/support/kubernetesA';
+import type { DocumentFormat } from '#vscode/shared/targets/keyUri';
+import { formatsOf, renderAs } from '#vscode/values/opening/renderAs';
 
 const documentFormats: readonly DocumentFormat[] = ['yaml', 'json', 'hex', 'structure'];
 const form = { language: 'yaml', hideManagedFields: true } as const;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { maxShown, type ObjectForm } from '../../../src/capabilities/values/shared/documentFormat';
-import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { encodeEdit } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { renderValue, withoutManyBrackets } from '../../../src/vscode/values/opening/renderDocument';
-import { storedKeys } from '../../support/kubernetesA';
+import { maxShown, type ObjectForm } from '#capabilities/values/shared/documentFormat';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { storedKeys } from '#test/support/kubernetesA';
+import { renderValue, withoutManyBrackets } from '#vscode/values/opening/renderDocument';
 
 const form: ObjectForm = { language: 'yaml', hideManagedFields: true };
 

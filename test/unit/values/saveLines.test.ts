@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { Remark } from '../../../src/capabilities/values/shared/reviewWrite';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { bypassLines } from '../../../src/vscode/values/saving/saveLines';
+import type { Remark } from '#capabilities/values/shared/reviewWrite';
+import { bytesFromText } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { bypassLines } from '#vscode/values/saving/saveLines';
 
 const generation: Remark = { level: 'information', code: 'generation', path: [], sentence: 'The remark.' };
 const textOf = (path: string, ...remarks: Remark[]) =>

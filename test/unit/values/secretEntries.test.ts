@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { secretEntries } from '../../../src/vscode/values/secrets/secretEntries';
+import { bytesFromText } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { secretEntries } from '#vscode/values/secrets/secretEntries';
 
 const key = bytesFromText('/registry/secrets/a/b');
 const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64');

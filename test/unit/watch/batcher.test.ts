@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Batcher } from '../../../src/vscode/shared/panels/batcher';
-import { eventually } from '../../support/eventually';
+import { eventually } from '#test/support/eventually';
+import { Batcher } from '#vscode/shared/panels/batcher';
 
 const pace = { interval: 5, max: 1, patience: 60_000 };
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { TimeSpan } from '../../../src/core/keyspace/revisionClock';
-import { EarlierTimes } from '../../../src/vscode/watch/earlierTimes';
+import type { TimeSpan } from '#core/keyspace/revisionClock';
+import { EarlierTimes } from '#vscode/watch/earlierTimes';
 
 const revisions = Array.from({ length: 64 }, (_, index) => BigInt(index + 1));
 

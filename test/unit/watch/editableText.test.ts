@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { detailsOfPlainKey } from '../../../src/capabilities/keys/shared/objectDetails';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { editableText } from '../../../src/vscode/watch/editableText';
-import { seededRandom } from '../../support/seededRandom';
+import { detailsOfPlainKey } from '#capabilities/keys/shared/objectDetails';
+import { bytesFromText } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { seededRandom } from '#test/support/seededRandom';
+import { editableText } from '#vscode/watch/editableText';
 
 function stored(key: string, value: string | Uint8Array) {
   const bytes = typeof value === 'string' ? bytesFromText(value) : value;

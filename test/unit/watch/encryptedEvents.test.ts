@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { describeChange } from '../../../src/core/kubernetes/describeChange';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { EntryRows, type RowTools } from '../../../src/vscode/watch/entryRows';
-import { eventDetails } from '../../../src/vscode/watch/eventDetails';
-import { exportLines } from '../../../src/vscode/watch/exportEvents';
-import { type EventEntry, entryOfEvent } from '../../../src/vscode/watch/listEntry';
-import { type SealedValues, sealedValues } from '../../support/sealedValues';
+import { bytesFromText } from '#core/base/bytes';
+import { describeChange } from '#core/kubernetes/describeChange';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { type SealedValues, sealedValues } from '#test/support/sealedValues';
+import { EntryRows, type RowTools } from '#vscode/watch/entryRows';
+import { eventDetails } from '#vscode/watch/eventDetails';
+import { exportLines } from '#vscode/watch/exportEvents';
+import { type EventEntry, entryOfEvent } from '#vscode/watch/listEntry';
 
 const key = bytesFromText('/registry/secrets/shop/card');
 const configMapKey = bytesFromText('/registry/configmaps/shop/card');

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import { describeChange } from '../../../src/core/kubernetes/describeChange';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { EntryRows, type RowTools } from '../../../src/vscode/watch/entryRows';
-import { eventDetails } from '../../../src/vscode/watch/eventDetails';
-import { exportLines } from '../../../src/vscode/watch/exportEvents';
-import { type EventEntry, entryOfEvent, type ListEntry } from '../../../src/vscode/watch/listEntry';
-import { storedEvents } from '../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { describeChange } from '#core/kubernetes/describeChange';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { storedEvents } from '#test/support/kubernetesA';
+import { EntryRows, type RowTools } from '#vscode/watch/entryRows';
+import { eventDetails } from '#vscode/watch/eventDetails';
+import { exportLines } from '#vscode/watch/exportEvents';
+import { type EventEntry, entryOfEvent, type ListEntry } from '#vscode/watch/listEntry';
 import { assertBounded } from '../protocol/assertBounded';
 
 const tools: RowTools = { describeChange, clock: () => 0 };

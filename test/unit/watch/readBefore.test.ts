@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { entryOfEvent } from '../../../src/vscode/watch/listEntry';
-import { readBefore } from '../../../src/vscode/watch/readBefore';
-import { MemoryReader } from '../../support/memoryReader';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { MemoryReader } from '#test/support/memoryReader';
+import { entryOfEvent } from '#vscode/watch/listEntry';
+import { readBefore } from '#vscode/watch/readBefore';
 
 const key = bytesFromText('/a');
 const entryAt = (modRevision: bigint) =>

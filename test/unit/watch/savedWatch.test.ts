@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { savedWatch, watchOf } from '../../../src/vscode/watch/savedWatch';
+import { bytesFromText } from '#core/base/bytes';
+import { savedWatch, watchOf } from '#vscode/watch/savedWatch';
 
 // A restored cluster has more revisions than raft entries.
 const history = { clusterId: 2n ** 64n - 1n, revision: 12n, raftTerm: 3n, otherEntries: -5n };

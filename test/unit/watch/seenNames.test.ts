@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { SeenNames } from '../../../src/vscode/watch/seenNames';
+import { bytesFromText } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { SeenNames } from '#vscode/watch/seenNames';
 
 describe('the names a watch has seen', () => {
   it('are those of all keys, once each, in order', () => {

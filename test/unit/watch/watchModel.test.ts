@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import type { WatchEvent } from '../../../src/core/etcd/watchKeys';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { noFilter } from '../../../src/vscode/watch/entryRing';
-import { type ListEntry, nameOfKey } from '../../../src/vscode/watch/listEntry';
-import { WatchModel } from '../../../src/vscode/watch/watchModel';
-import { seededRandom } from '../../support/seededRandom';
+import { bytesFromText } from '#core/base/bytes';
+import type { WatchEvent } from '#core/etcd/watchKeys';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { seededRandom } from '#test/support/seededRandom';
+import { noFilter } from '#vscode/watch/entryRing';
+import { type ListEntry, nameOfKey } from '#vscode/watch/listEntry';
+import { WatchModel } from '#vscode/watch/watchModel';
 
 const start = Date.UTC(2026, 0, 1);
 

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
-import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { WatchOptions, WatchUpdate } from '../../../src/core/etcd/watchKeys';
-import { minCostlyRevisions } from '../../../src/core/keyspace/writeHistory';
-import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { markText } from '../../../src/vscode/watch/entryRows';
-import { stateView } from '../../../src/vscode/watch/stateView';
-import { WatchModel } from '../../../src/vscode/watch/watchModel';
-import { WatchRun } from '../../../src/vscode/watch/watchRun';
+import { bytesFromText } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import type { WatchOptions, WatchUpdate } from '#core/etcd/watchKeys';
+import { minCostlyRevisions } from '#core/keyspace/writeHistory';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { markText } from '#vscode/watch/entryRows';
+import { stateView } from '#vscode/watch/stateView';
+import { WatchModel } from '#vscode/watch/watchModel';
+import { WatchRun } from '#vscode/watch/watchRun';
 
 type Script = (options: WatchOptions) => readonly (WatchUpdate | Error)[];
 

@@ -1,7 +1,7 @@
 /** What a check of backups reads, and what it finds. */
 
-import type { StoredFile } from '../../../core/snapshot/backupRows';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import type { StoredFile } from '#core/snapshot/backupRows';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { ClusterSource } from '../../source';
 
 export interface BackupCheck {

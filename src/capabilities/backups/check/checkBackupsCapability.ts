@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ShapeType } from '../../../core/base/shape';
+import type { ShapeType } from '#core/base/shape';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { type BackupsButton, backupsView, findNewest, findNewestGood, isAnswered, judgeBackups } from './backupsView';
 import { parseMaxAge } from './maxAge';

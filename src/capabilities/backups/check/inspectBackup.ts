@@ -1,4 +1,4 @@
-import { bytesFromText } from '../../../core/base/bytes';
+import { bytesFromText } from '#core/base/bytes';
 import { knownRegistries, namespaceKeys } from '../../knownRegistries';
 import type { FileSource } from '../../source';
 import { type EncryptedSamples, sampleEncryptedValues } from '../restoreGuide/snapshotNeeds';

@@ -1,5 +1,5 @@
-import { throwIfUnexpected } from '../../../core/base/errors';
-import { plainSentence } from '../../../report/errors/plainSentence';
+import { throwIfUnexpected } from '#core/base/errors';
+import { plainSentence } from '#report/errors/plainSentence';
 import type { Judgment } from './backupAccess';
 
 /** Returns an error as the result of a check. @throws the error itself if it is unexpected, or `cancelled`. */

@@ -1,11 +1,11 @@
 /** The backups that a cluster knows of. Their locations are hostile text, which is shown, and never opened. */
 
-import { bytesFromText } from '../../../core/base/bytes';
-import { presentItems } from '../../../core/base/collections';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { type JsonValue, objectAt, objectsAt, textAt, timeAt } from '../../../core/kubernetes/json';
+import { bytesFromText } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { prefixRange } from '#core/base/keyRange';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { type JsonValue, objectAt, objectsAt, textAt, timeAt } from '#core/kubernetes/json';
 
 export interface BackupRecord {
   readonly name: string;

@@ -5,9 +5,9 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
-import { archiveEntries, readSmallEntries, readSmallFiles } from '../../../core/snapshot/archiveEntries';
-import { peekFormat } from '../../../core/snapshot/backupRows';
-import { shortened } from '../../../report/messageText';
+import { archiveEntries, readSmallEntries, readSmallFiles } from '#core/snapshot/archiveEntries';
+import { peekFormat } from '#core/snapshot/backupRows';
+import { shortened } from '#report/messageText';
 import type { BackupStorage, Judgment } from './backupAccess';
 import { type BackupContent, isOtherAuthority } from './inspectBackup';
 import { judgeFailure } from './judgeFailure';

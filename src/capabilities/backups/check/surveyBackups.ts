@@ -1,18 +1,12 @@
 /** Answers "could I restore today?" for the command, the health check and the Overview. */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import { hasCode, throwIfUnexpected } from '../../../core/base/errors';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import {
-  type BackupRow,
-  type FileState,
-  listBackupRows,
-  nameSeries,
-  newestFirst,
-} from '../../../core/snapshot/backupRows';
-import { isUnsupported } from '../../../core/snapshot/fileFormat';
-import { bytesText, durationText } from '../../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import { hasCode, throwIfUnexpected } from '#core/base/errors';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { type BackupRow, type FileState, listBackupRows, nameSeries, newestFirst } from '#core/snapshot/backupRows';
+import { isUnsupported } from '#core/snapshot/fileFormat';
+import { bytesText, durationText } from '#report/messageText';
 import type { BackupAccess, BackupCheck, Examination, Expectations, Judgment } from './backupAccess';
 import { judgeFailure } from './judgeFailure';
 import { readBackupRecords } from './recordedBackups';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { ShapeType } from '../../../core/base/shape';
-import { isCertain } from '../../../core/snapshot/rebuildAccount';
-import { rebuildSnapshot } from '../../../core/snapshot/rebuildSnapshot';
-import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
+import type { ShapeType } from '#core/base/shape';
+import { isCertain } from '#core/snapshot/rebuildAccount';
+import { rebuildSnapshot } from '#core/snapshot/rebuildSnapshot';
+import { keyFromInput, prefixFromInput } from '#report/keyInput';
 import { argument, type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { parseRevision, parseTime, type ResolvedRevision, resolveRevision } from '../../resolveRevision';
 import type { SurvivingFiles } from '../../source';

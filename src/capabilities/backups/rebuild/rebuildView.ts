@@ -2,17 +2,17 @@
 
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { groupBy, presentItems } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/shellQuoting';
-import { isShortLived } from '../../../core/kubernetes/registryObjects';
-import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
-import type { DatabaseAccount, KeyList, LostEnd, RebuildAccount } from '../../../core/snapshot/rebuildAccount';
-import type { RevisionRange } from '../../../core/snapshot/revisionRanges';
-import type { WalFileState } from '../../../core/snapshot/snapshotDescription';
-import type { PlainButton } from '../../../report/buttons';
-import { keyItems, maxNamed } from '../../../report/foundObjects';
-import { quoted } from '../../../report/keyInput';
-import { firstNames, keysText, nameText, numberText, numberTexts, shortened } from '../../../report/messageText';
+import { groupBy, presentItems } from '#core/base/collections';
+import { shellWord } from '#core/base/shellQuoting';
+import { isShortLived } from '#core/kubernetes/registryObjects';
+import { describeRegistryKey, resourceNameOf } from '#core/kubernetes/registryPath';
+import type { DatabaseAccount, KeyList, LostEnd, RebuildAccount } from '#core/snapshot/rebuildAccount';
+import type { RevisionRange } from '#core/snapshot/revisionRanges';
+import type { WalFileState } from '#core/snapshot/snapshotDescription';
+import type { PlainButton } from '#report/buttons';
+import { keyItems, maxNamed } from '#report/foundObjects';
+import { quoted } from '#report/keyInput';
+import { firstNames, keysText, nameText, numberText, numberTexts, shortened } from '#report/messageText';
 import {
   exportAction,
   offeredActions,
@@ -21,8 +21,8 @@ import {
   type ReportFinding,
   type ReportSection,
   type ReportView,
-} from '../../../report/reportView';
-import { goodIfSeen, type Level } from '../../../report/verdict';
+} from '#report/reportView';
+import { goodIfSeen, type Level } from '#report/verdict';
 import { utcTimeText } from '../../timeSpanTexts';
 import { digestText } from '../digestText';
 

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/shellQuoting';
-import { distributionOf } from '../../../core/nodes/distributions';
-import { hostOf } from '../../../core/nodes/urlParts';
-import { findDatabaseRelease, isOlderRelease } from '../../../core/snapshot/snapshotDescription';
-import { about } from '../../../report/buttons';
-import { firstNames, keysText, nameText, numberText } from '../../../report/messageText';
-import { untriedText } from '../../../report/printSteps';
+import { presentItems } from '#core/base/collections';
+import { shellWord } from '#core/base/shellQuoting';
+import { distributionOf } from '#core/nodes/distributions';
+import { hostOf } from '#core/nodes/urlParts';
+import { findDatabaseRelease, isOlderRelease } from '#core/snapshot/snapshotDescription';
+import { about } from '#report/buttons';
+import { firstNames, keysText, nameText, numberText } from '#report/messageText';
+import { untriedText } from '#report/printSteps';
 import {
   againAction,
   exportAction,
@@ -15,7 +15,7 @@ import {
   type ReportFinding,
   type ReportSection,
   type ReportView,
-} from '../../../report/reportView';
+} from '#report/reportView';
 import type { ClusterRestoreGuide } from './clusterRestoreGuide';
 import { chooseMembers, labelMember, restoreSections } from './restoreSections';
 import { describeSystem } from './systemTexts';

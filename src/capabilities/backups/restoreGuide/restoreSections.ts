@@ -2,14 +2,14 @@
 
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../../../core/base/collections';
-import { assumeSetup, distributionOf } from '../../../core/nodes/distributions';
-import { type NodeStep, nameRun } from '../../../core/nodes/nodeStep';
-import { chooseRevision, type Restore, type RestorePhase, restorePhases } from '../../../core/nodes/planRestore';
-import { hostOf } from '../../../core/nodes/urlParts';
-import { findDatabaseRelease, type SnapshotMember } from '../../../core/snapshot/snapshotDescription';
-import { printPhases } from '../../../report/printSteps';
-import { prose, type ReportSection } from '../../../report/reportView';
+import { groupBy } from '#core/base/collections';
+import { assumeSetup, distributionOf } from '#core/nodes/distributions';
+import { type NodeStep, nameRun } from '#core/nodes/nodeStep';
+import { chooseRevision, type Restore, type RestorePhase, restorePhases } from '#core/nodes/planRestore';
+import { hostOf } from '#core/nodes/urlParts';
+import { findDatabaseRelease, type SnapshotMember } from '#core/snapshot/snapshotDescription';
+import { printPhases } from '#report/printSteps';
+import { prose, type ReportSection } from '#report/reportView';
 import type { ClusterRestoreGuide } from './clusterRestoreGuide';
 import { describeSystem, type PhaseText } from './systemTexts';
 

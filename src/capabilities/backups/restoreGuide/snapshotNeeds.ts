@@ -1,21 +1,21 @@
 /** What a cluster must have before it can serve a snapshot. */
 
-import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
-import { getOrCreate, groupBy } from '../../../core/base/collections';
-import { EtcdscopeError, hasCode } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
+import { bytesFromText, startsWithBytes } from '#core/base/bytes';
+import { getOrCreate, groupBy } from '#core/base/collections';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import { decryptAtRest } from '#core/encryption/decryptAtRest';
 import {
   type EncryptionConfiguration,
   type GroupResource,
   groupResourceText,
   resourceOfKey,
-} from '../../../core/encryption/encryptionConfiguration';
-import { candidatesFor, keysOfResource } from '../../../core/encryption/keyCandidates';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { walkValues } from '../../../core/keyspace/walkValues';
-import { readAtRestNames } from '../../../core/kubernetes/atRestLabel';
-import { firstNames } from '../../../report/messageText';
+} from '#core/encryption/encryptionConfiguration';
+import { candidatesFor, keysOfResource } from '#core/encryption/keyCandidates';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { walkValues } from '#core/keyspace/walkValues';
+import { readAtRestNames } from '#core/kubernetes/atRestLabel';
+import { firstNames } from '#report/messageText';
 import { knownRegistries } from '../../knownRegistries';
 
 /** A rotation leaves two or three. */

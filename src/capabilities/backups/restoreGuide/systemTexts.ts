@@ -1,8 +1,8 @@
 /** The sentences of each distribution. */
 
 import * as l10n from '@vscode/l10n';
-import type { System } from '../../../core/nodes/nodeSetup';
-import type { RestorePhase } from '../../../core/nodes/planRestore';
+import type { System } from '#core/nodes/nodeSetup';
+import type { RestorePhase } from '#core/nodes/planRestore';
 
 export interface PhaseText {
   readonly title: string;

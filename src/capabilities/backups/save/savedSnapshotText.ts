@@ -1,12 +1,12 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import type { AuditReport } from '../../../core/encryption/auditReport';
-import type { MemberFacts } from '../../../core/health/healthFacts';
-import type { QuotaWarning } from '../../../core/operations/plan';
-import type { SavedSnapshot } from '../../../core/operations/saveSnapshot';
-import { namespaceWarning } from '../../../report/intermediaryText';
-import { bytesText, keysText, nameText, numberText } from '../../../report/messageText';
-import { nameCommand } from '../../../report/nameCommand';
+import type { AuditReport } from '#core/encryption/auditReport';
+import type { MemberFacts } from '#core/health/healthFacts';
+import type { QuotaWarning } from '#core/operations/plan';
+import type { SavedSnapshot } from '#core/operations/saveSnapshot';
+import { namespaceWarning } from '#report/intermediaryText';
+import { bytesText, keysText, nameText, numberText } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 
 export interface SavedResult {
   readonly saved: SavedSnapshot;

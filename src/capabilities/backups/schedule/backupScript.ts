@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../../core/base/shellQuoting';
-import { visibleText } from '../../../core/base/visibleText';
-import { findServerFolder } from '../../../core/nodes/nodePaths';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { nameText } from '../../../report/messageText';
+import { shellWord } from '#core/base/shellQuoting';
+import { visibleText } from '#core/base/visibleText';
+import { findServerFolder } from '#core/nodes/nodePaths';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { nameText } from '#report/messageText';
 
 /** When backups are saved, and how many are kept. */
 export interface BackupSchedule {

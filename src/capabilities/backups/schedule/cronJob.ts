@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { nameText } from '../../../report/messageText';
+import { nameText } from '#report/messageText';
 import type { BackupFile } from './backupFiles';
 import {
   type BackupPlan,

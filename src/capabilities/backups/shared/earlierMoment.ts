@@ -1,10 +1,10 @@
 /** What reports about changes and deletions offer: the whole cluster as it was before them. */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/shellQuoting';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import type { ReportSection } from '../../../report/reportView';
+import { presentItems } from '#core/base/collections';
+import { shellWord } from '#core/base/shellQuoting';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ReportSection } from '#report/reportView';
 import type { SourceFacts } from '../../sourceFacts';
 
 /** Returns the paths that a file is read from; none for a cluster. */

@@ -6,9 +6,9 @@
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { throwIfUnexpected } from '../../../core/base/errors';
-import { estimateBackupTime } from '../../../core/snapshot/backupRows';
-import { durationText, shortened } from '../../../report/messageText';
+import { throwIfUnexpected } from '#core/base/errors';
+import { estimateBackupTime } from '#core/snapshot/backupRows';
+import { durationText, shortened } from '#report/messageText';
 import { timeOfRevision } from '../../revisionTimes';
 import type { SnapshotSource } from '../../source';
 import { maxKeyNames, sampleEncryptedValues } from '../restoreGuide/snapshotNeeds';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
-import type { SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
+import { describeSnapshot } from '#core/snapshot/openSnapshot';
+import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
 import { type Capability, inputOf, jsonFormat } from '../../capability';
 import { corruptionSentence } from '../../sourceFacts';
 import { describeRestoreFacts } from './restoreFacts';

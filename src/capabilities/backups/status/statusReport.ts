@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { DamageReason } from '../../../core/snapshot/damageReport';
-import type { KineOrigin, SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
-import { buildTable } from '../../../report/buildTable';
-import { bytesText, keysText, numberText, shortened, textLanguage } from '../../../report/messageText';
-import { shareText } from '../../../report/quantityText';
+import { presentItems } from '#core/base/collections';
+import type { DamageReason } from '#core/snapshot/damageReport';
+import type { KineOrigin, SnapshotDescription } from '#core/snapshot/snapshotDescription';
+import { buildTable } from '#report/buildTable';
+import { bytesText, keysText, numberText, shortened, textLanguage } from '#report/messageText';
+import { shareText } from '#report/quantityText';
 import {
   againAction,
   exportAction,
@@ -13,8 +13,8 @@ import {
   type ReportAction,
   type ReportSection,
   type ReportView,
-} from '../../../report/reportView';
-import { goodIfSeen } from '../../../report/verdict';
+} from '#report/reportView';
+import { goodIfSeen } from '#report/verdict';
 
 /** The file that a status is about. */
 export interface StatusSubject {

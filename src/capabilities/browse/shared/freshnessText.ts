@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { Freshness, PollReason } from '../../../core/etcd/liveRows';
-import { errorSummary } from '../../../report/errors/errorSentences';
-import { durationText } from '../../../report/messageText';
+import type { Freshness, PollReason } from '#core/etcd/liveRows';
+import { errorSummary } from '#report/errors/errorSentences';
+import { durationText } from '#report/messageText';
 
 /** Returns how old the rows of a view are, and why; undefined while they are current or still being read. */
 export function freshnessText(freshness: Freshness, now = Date.now()): string | undefined {

@@ -1,25 +1,25 @@
 /** Makes the row of a stored object, with the cells that kubectl prints. The terminal and the tab both draw from it. */
 
-import { bytesFromText } from '../../../core/base/bytes';
-import { throwUnless } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
+import { bytesFromText } from '#core/base/bytes';
+import { throwUnless } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
 import {
   type CellMaker,
   type CellSettings,
   cellsTask,
   createCellMaker,
   type ObjectCells,
-} from '../../../core/inspection/objectCells';
-import type { ValueWork } from '../../../core/inspection/valueMapper';
-import { orderTask } from '../../../core/inspection/valueTask';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import { readKey } from '../../../core/keyspace/readKey';
-import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
-import { findBuiltInTable } from '../../../core/kubernetes/builtInTables';
-import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import type { JsonValue } from '../../../core/kubernetes/json';
-import { describeRegistryKey, registryOfKey } from '../../../core/kubernetes/registryPath';
+} from '#core/inspection/objectCells';
+import type { ValueWork } from '#core/inspection/valueMapper';
+import { orderTask } from '#core/inspection/valueTask';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import { readKey } from '#core/keyspace/readKey';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { findBuiltInTable } from '#core/kubernetes/builtInTables';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import type { JsonValue } from '#core/kubernetes/json';
+import { describeRegistryKey, registryOfKey } from '#core/kubernetes/registryPath';
 import type { RunContext } from '../../capability';
 import { readPlaintext, readShownContent } from '../../keyContent';
 import { definitions } from '../../search/resourceDirectories';

@@ -1,22 +1,22 @@
 /** `repair --abandon`: what an interrupted repair leaves, and closing its journal. */
 
 import * as l10n from '@vscode/l10n';
-import { distributionOf } from '../../../core/nodes/distributions';
-import { nodeFolder } from '../../../core/nodes/nodePaths';
-import type { NodeShell } from '../../../core/nodes/nodeShell';
+import { distributionOf } from '#core/nodes/distributions';
+import { nodeFolder } from '#core/nodes/nodePaths';
+import type { NodeShell } from '#core/nodes/nodeShell';
 import {
   closeJournal,
   isPartlyRestored,
   type NodeChanges,
   readNodeChanges,
   startApiServer,
-} from '../../../core/repair/abandonRepair';
-import { isRepairUnfinished } from '../../../core/repair/earlierRepair';
-import { isSamePeer, labelPeer } from '../../../core/repair/observedCluster';
-import { listNodes } from '../../../core/repair/repairPlan';
-import { type RepairRefusal, refuseRepair } from '../../../core/repair/repairRefusal';
-import { withLocks } from '../../../core/repair/runRepair';
-import { shortened } from '../../../report/messageText';
+} from '#core/repair/abandonRepair';
+import { isRepairUnfinished } from '#core/repair/earlierRepair';
+import { isSamePeer, labelPeer } from '#core/repair/observedCluster';
+import { listNodes } from '#core/repair/repairPlan';
+import { type RepairRefusal, refuseRepair } from '#core/repair/repairRefusal';
+import { withLocks } from '#core/repair/runRepair';
+import { shortened } from '#report/messageText';
 import type { LongOutcome } from '../../longChange';
 import { writeRepairCommand } from './repairCommand';
 import { outdatedOutcome } from './repairOutcomes';

@@ -2,12 +2,12 @@
 
 import { setTimeout } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
-import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../../core/base/errors';
-import { isAboutSpeed } from '../../../core/diagnosis/finding';
-import { converge } from '../../../core/repair/converge';
-import { type Decisions, isCoveredBy, type NextStep, type RepairAction } from '../../../core/repair/nextAction';
-import type { RepairRefusal } from '../../../core/repair/repairRefusal';
-import { type RepairFailure, type RepairRun, runRepair } from '../../../core/repair/runRepair';
+import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '#core/base/errors';
+import { isAboutSpeed } from '#core/diagnosis/finding';
+import { converge } from '#core/repair/converge';
+import { type Decisions, isCoveredBy, type NextStep, type RepairAction } from '#core/repair/nextAction';
+import type { RepairRefusal } from '#core/repair/repairRefusal';
+import { type RepairFailure, type RepairRun, runRepair } from '#core/repair/runRepair';
 import type { ApplyContext, ChangeOutcome } from '../../clusterChange';
 import { type GivenFacts, losesNoMore, type PreparedAction, prepareAction } from './prepareAction';
 import { type NodeSession, type Survey, surveyNodes } from './surveyNodes';

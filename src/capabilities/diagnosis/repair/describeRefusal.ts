@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../../core/base/shellQuoting';
-import { stoppedManifestsFolder } from '../../../core/nodes/kubeadmLayout';
-import { startApiServer } from '../../../core/repair/abandonRepair';
-import { hasState, labelPeer } from '../../../core/repair/observedCluster';
-import type { RepairRefusal } from '../../../core/repair/repairRefusal';
-import { bytesText, shortened } from '../../../report/messageText';
+import { shellWord } from '#core/base/shellQuoting';
+import { stoppedManifestsFolder } from '#core/nodes/kubeadmLayout';
+import { startApiServer } from '#core/repair/abandonRepair';
+import { hasState, labelPeer } from '#core/repair/observedCluster';
+import type { RepairRefusal } from '#core/repair/repairRefusal';
+import { bytesText, shortened } from '#report/messageText';
 import { missingKeysText } from '../../backups/restoreGuide/restoreGuideView';
 import { adviseOnCompetingData } from '../competingData';
 import { restorePlanCommand } from '../remedies';

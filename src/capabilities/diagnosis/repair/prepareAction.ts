@@ -3,12 +3,12 @@
  * changes a node.
  */
 
-import type { Peer } from '../../../core/nodes/nodeSetup';
-import type { NodeShell } from '../../../core/nodes/nodeShell';
-import { nameRun } from '../../../core/nodes/nodeStep';
-import { canCarryOut } from '../../../core/repair/earlierRepair';
-import { askGoneMachine, type MachineAnswer } from '../../../core/repair/goneMachines';
-import { isHealthy, type RepairAction, restoresBackup } from '../../../core/repair/nextAction';
+import type { Peer } from '#core/nodes/nodeSetup';
+import type { NodeShell } from '#core/nodes/nodeShell';
+import { nameRun } from '#core/nodes/nodeStep';
+import { canCarryOut } from '#core/repair/earlierRepair';
+import { askGoneMachine, type MachineAnswer } from '#core/repair/goneMachines';
+import { isHealthy, type RepairAction, restoresBackup } from '#core/repair/nextAction';
 import {
   isNameOf,
   isOnNode,
@@ -16,17 +16,11 @@ import {
   labelPeer,
   listSetups,
   type ObservedCluster,
-} from '../../../core/repair/observedCluster';
-import { addUnseenMembers, planAction, planNewCluster } from '../../../core/repair/planRepair';
-import { type RepairRefusal, refuseRepair } from '../../../core/repair/repairRefusal';
-import {
-  beginRun,
-  continueRun,
-  type RepairRun,
-  runNodeStep,
-  selectRemainingSteps,
-} from '../../../core/repair/runRepair';
-import type { Button } from '../../../report/buttons';
+} from '#core/repair/observedCluster';
+import { addUnseenMembers, planAction, planNewCluster } from '#core/repair/planRepair';
+import { type RepairRefusal, refuseRepair } from '#core/repair/repairRefusal';
+import { beginRun, continueRun, type RepairRun, runNodeStep, selectRemainingSteps } from '#core/repair/runRepair';
+import type { Button } from '#report/buttons';
 import type { PlanChange } from '../../maintenance/operations/changeOfPlan';
 import { freeSpaceChange } from '../../maintenance/operations/freeSpaceCapability';
 import { prepareSurvivors, type RebuiltData } from './prepareData';

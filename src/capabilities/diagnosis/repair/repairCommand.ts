@@ -1,11 +1,11 @@
 /** The options of a repair, and its actions in words. A diagnosis uses both to offer one. */
 
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../../core/base/shellQuoting';
-import type { Machine } from '../../../core/repair/machines';
-import type { RepairAction } from '../../../core/repair/nextAction';
-import { isNameOf, isOnNode, labelPeer, type MemberOnNode } from '../../../core/repair/observedCluster';
-import { shortened } from '../../../report/messageText';
+import { shellWord } from '#core/base/shellQuoting';
+import type { Machine } from '#core/repair/machines';
+import type { RepairAction } from '#core/repair/nextAction';
+import { isNameOf, isOnNode, labelPeer, type MemberOnNode } from '#core/repair/observedCluster';
+import { shortened } from '#report/messageText';
 
 export interface RepairRequest {
   readonly gone: readonly string[];

@@ -1,14 +1,14 @@
 /** How a repair has ended, in words. */
 
 import * as l10n from '@vscode/l10n';
-import { hasCode } from '../../../core/base/errors';
-import { isAboutSpeed } from '../../../core/diagnosis/finding';
-import { distributionOf } from '../../../core/nodes/distributions';
-import { isAction } from '../../../core/repair/nextAction';
-import { labelPeer } from '../../../core/repair/observedCluster';
-import type { RepairPlan } from '../../../core/repair/repairPlan';
-import { numberTexts, shortened } from '../../../report/messageText';
-import { describeNodeStep } from '../../../report/nodeStepTexts';
+import { hasCode } from '#core/base/errors';
+import { isAboutSpeed } from '#core/diagnosis/finding';
+import { distributionOf } from '#core/nodes/distributions';
+import { isAction } from '#core/repair/nextAction';
+import { labelPeer } from '#core/repair/observedCluster';
+import type { RepairPlan } from '#core/repair/repairPlan';
+import { numberTexts, shortened } from '#report/messageText';
+import { describeNodeStep } from '#report/nodeStepTexts';
 import type { ChangeOutcome, Lines } from '../../clusterChange';
 import { describeCause } from '../describeCause';
 import { reasonText } from '../unreadSection';

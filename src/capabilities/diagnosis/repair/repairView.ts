@@ -1,13 +1,13 @@
 /** A repair as a report: its cause, what it loses, and its steps. */
 
 import * as l10n from '@vscode/l10n';
-import type { Diagnosis } from '../../../core/diagnosis/diagnose';
-import { lossesOfData } from '../../../core/diagnosis/finding';
-import { areHashesCompared } from '../../../core/diagnosis/membership';
-import { distributionOf } from '../../../core/nodes/distributions';
-import { nodeFolder } from '../../../core/nodes/nodePaths';
-import { addressOf } from '../../../core/nodes/urlParts';
-import { followAdvice, type RepairAction } from '../../../core/repair/nextAction';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import { lossesOfData } from '#core/diagnosis/finding';
+import { areHashesCompared } from '#core/diagnosis/membership';
+import { distributionOf } from '#core/nodes/distributions';
+import { nodeFolder } from '#core/nodes/nodePaths';
+import { addressOf } from '#core/nodes/urlParts';
+import { followAdvice, type RepairAction } from '#core/repair/nextAction';
 import {
   findNamedMembers,
   hasState,
@@ -16,22 +16,22 @@ import {
   labelPeer,
   listHosts,
   type ObservedCluster,
-} from '../../../core/repair/observedCluster';
-import type { RepairPlan } from '../../../core/repair/repairPlan';
-import type { RepairRefusal } from '../../../core/repair/repairRefusal';
-import type { PlannedStep, RepairRun } from '../../../core/repair/runRepair';
-import { buildTable } from '../../../report/buildTable';
-import type { Button, PlainButton } from '../../../report/buttons';
-import { bytesText, keysText, numberText, numberTexts, shortened } from '../../../report/messageText';
-import { describeNodeStep } from '../../../report/nodeStepTexts';
+} from '#core/repair/observedCluster';
+import type { RepairPlan } from '#core/repair/repairPlan';
+import type { RepairRefusal } from '#core/repair/repairRefusal';
+import type { PlannedStep, RepairRun } from '#core/repair/runRepair';
+import { buildTable } from '#report/buildTable';
+import type { Button, PlainButton } from '#report/buttons';
+import { bytesText, keysText, numberText, numberTexts, shortened } from '#report/messageText';
+import { describeNodeStep } from '#report/nodeStepTexts';
 import {
   type ReportAction,
   type ReportSection,
   type ReportStep,
   type ReportView,
   withoutButtons,
-} from '../../../report/reportView';
-import { goodIfSeen } from '../../../report/verdict';
+} from '#report/reportView';
+import { goodIfSeen } from '#report/verdict';
 import type { Lines } from '../../clusterChange';
 import type { ChangeButton, ChangeRun, ChangeView } from '../../longChange';
 import { utcTimeText } from '../../timeSpanTexts';

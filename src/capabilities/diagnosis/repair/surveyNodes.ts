@@ -1,22 +1,22 @@
 /** Observes the cluster for a repair. Nothing here changes a node. */
 
 import * as l10n from '@vscode/l10n';
-import { getOrCreate } from '../../../core/base/collections';
-import type { Diagnosis } from '../../../core/diagnosis/diagnose';
-import { hasObstacle, lossesOfData } from '../../../core/diagnosis/finding';
-import type { KnownMember } from '../../../core/diagnosis/knownMember';
-import { peerUrlOf } from '../../../core/diagnosis/knownMember';
-import { lockFile, lockSeconds } from '../../../core/nodes/nodePaths';
-import type { Peer } from '../../../core/nodes/nodeSetup';
-import type { NodeShell } from '../../../core/nodes/nodeShell';
-import { isRepairUnfinished } from '../../../core/repair/earlierRepair';
-import { addKubernetesFacts, listMachines, type Machine } from '../../../core/repair/machines';
-import { hasSurvivingFiles } from '../../../core/repair/nextAction';
-import { observeCluster } from '../../../core/repair/observeCluster';
-import type { ObservedCluster } from '../../../core/repair/observedCluster';
-import { hasState, isNameOf, isOnNode } from '../../../core/repair/observedCluster';
-import type { Journals } from '../../../core/repair/runRepair';
-import { shortened } from '../../../report/messageText';
+import { getOrCreate } from '#core/base/collections';
+import type { Diagnosis } from '#core/diagnosis/diagnose';
+import { hasObstacle, lossesOfData } from '#core/diagnosis/finding';
+import type { KnownMember } from '#core/diagnosis/knownMember';
+import { peerUrlOf } from '#core/diagnosis/knownMember';
+import { lockFile, lockSeconds } from '#core/nodes/nodePaths';
+import type { Peer } from '#core/nodes/nodeSetup';
+import type { NodeShell } from '#core/nodes/nodeShell';
+import { isRepairUnfinished } from '#core/repair/earlierRepair';
+import { addKubernetesFacts, listMachines, type Machine } from '#core/repair/machines';
+import { hasSurvivingFiles } from '#core/repair/nextAction';
+import { observeCluster } from '#core/repair/observeCluster';
+import type { ObservedCluster } from '#core/repair/observedCluster';
+import { hasState, isNameOf, isOnNode } from '#core/repair/observedCluster';
+import type { Journals } from '#core/repair/runRepair';
+import { shortened } from '#report/messageText';
 import type { RunContext } from '../../capability';
 import type { NodeAccess } from '../../nodeAccess';
 

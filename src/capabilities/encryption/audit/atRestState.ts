@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { getOrCreate } from '../../../core/base/collections';
-import type { AuditedObject } from '../../../core/encryption/auditReport';
-import { type EncryptionConfiguration, encryptsResource } from '../../../core/encryption/encryptionConfiguration';
-import { nameText, numberText, shortened } from '../../../report/messageText';
+import { getOrCreate } from '#core/base/collections';
+import type { AuditedObject } from '#core/encryption/auditReport';
+import { type EncryptionConfiguration, encryptsResource } from '#core/encryption/encryptionConfiguration';
+import { nameText, numberText, shortened } from '#report/messageText';
 import type { AtRestState } from './auditView';
 
 /**

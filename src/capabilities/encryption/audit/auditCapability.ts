@@ -1,22 +1,22 @@
 import * as l10n from '@vscode/l10n';
-import { isRecord } from '../../../core/base/collections';
-import { list, type Shape, type ShapeType, text } from '../../../core/base/shape';
-import type { AuditOptions, AuditProgress } from '../../../core/encryption/auditEncryption';
-import type { AuditReport } from '../../../core/encryption/auditReport';
+import { isRecord } from '#core/base/collections';
+import { list, type Shape, type ShapeType, text } from '#core/base/shape';
+import type { AuditOptions, AuditProgress } from '#core/encryption/auditEncryption';
+import type { AuditReport } from '#core/encryption/auditReport';
 import {
   configurationDigest,
   type EncryptionConfiguration,
   encryptsResource,
-} from '../../../core/encryption/encryptionConfiguration';
-import { type EncryptionPolicy, policyRuleFor } from '../../../core/encryption/encryptionPolicy';
-import { collectMembers } from '../../../core/health/collectMembers';
-import { settleAsFact } from '../../../core/health/healthFacts';
-import { needsSshToItsNode } from '../../../core/health/quorum';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import { etcdctlCommand } from '../../../report/etcdctlCommand';
-import { csvFromRows } from '../../../report/writers/dataFormats';
-import { authorOfReport } from '../../../report/writers/reportAuthor';
+} from '#core/encryption/encryptionConfiguration';
+import { type EncryptionPolicy, policyRuleFor } from '#core/encryption/encryptionPolicy';
+import { collectMembers } from '#core/health/collectMembers';
+import { settleAsFact } from '#core/health/healthFacts';
+import { needsSshToItsNode } from '#core/health/quorum';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import { etcdctlCommand } from '#report/etcdctlCommand';
+import { csvFromRows } from '#report/writers/dataFormats';
+import { authorOfReport } from '#report/writers/reportAuthor';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
 import type { Source } from '../../source';
 import { isOfKine } from '../../sourceFacts';

@@ -3,13 +3,13 @@
  * how sure the result is, and who can read the objects.
  */
 import * as l10n from '@vscode/l10n';
-import type { AuditReport, PolicyRule } from '../../../core/encryption/auditReport';
-import { keyText } from '../../../core/keyspace/keyText';
-import { maxPastKeys } from '../../../core/keyspace/pastValues';
-import { buildTable } from '../../../report/buildTable';
-import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
-import type { Prose, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
-import { dateTimeText } from '../../../report/timeText';
+import type { AuditReport, PolicyRule } from '#core/encryption/auditReport';
+import { keyText } from '#core/keyspace/keyText';
+import { maxPastKeys } from '#core/keyspace/pastValues';
+import { buildTable } from '#report/buildTable';
+import { numberText, numberTexts, textLanguage } from '#report/messageText';
+import type { Prose, ReportFinding, ReportSection, ReportView } from '#report/reportView';
+import { dateTimeText } from '#report/timeText';
 import type { Medium } from '../../capability';
 import { atRestText } from './atRestState';
 import type { AuditRow } from './auditRows';

@@ -1,8 +1,8 @@
-import { type AuditOptions, auditEncryption } from '../../../core/encryption/auditEncryption';
-import type { AuditedObject, AuditReport } from '../../../core/encryption/auditReport';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { type AuditOptions, auditEncryption } from '#core/encryption/auditEncryption';
+import type { AuditedObject, AuditReport } from '#core/encryption/auditReport';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { atRestText, expectationOf, stateOf } from './atRestState';
 import type { AuditRows } from './auditRows';
 import type { VerdictContext } from './auditVerdict';

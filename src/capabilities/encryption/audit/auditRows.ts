@@ -1,5 +1,5 @@
-import { shortened } from '../../../report/messageText';
-import type { ListPage, ListQuery, ListRow } from '../../../report/reportView';
+import { shortened } from '#report/messageText';
+import type { ListPage, ListQuery, ListRow } from '#report/reportView';
 import type { AtRestState } from './auditView';
 
 /** One audited object, as a row of the table. It contains no part of the value. */

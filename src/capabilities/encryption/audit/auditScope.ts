@@ -1,14 +1,14 @@
 /** What an audit reads, and by which policy it is judged. */
 
 import { posix } from 'node:path';
-import { equalBytes } from '../../../core/base/bytes';
-import { wasFullyAudited } from '../../../core/encryption/auditReport';
-import { type EncryptionConfiguration, listEncryptedNames } from '../../../core/encryption/encryptionConfiguration';
-import type { EncryptionPolicy } from '../../../core/encryption/encryptionPolicy';
-import { policyPrefixes } from '../../../core/encryption/encryptionPolicy';
-import { findRegistries } from '../../../core/health/findRegistries';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { type Registries, registryPrefixes } from '../../../core/kubernetes/registryPath';
+import { equalBytes } from '#core/base/bytes';
+import { wasFullyAudited } from '#core/encryption/auditReport';
+import { type EncryptionConfiguration, listEncryptedNames } from '#core/encryption/encryptionConfiguration';
+import type { EncryptionPolicy } from '#core/encryption/encryptionPolicy';
+import { policyPrefixes } from '#core/encryption/encryptionPolicy';
+import { findRegistries } from '#core/health/findRegistries';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { type Registries, registryPrefixes } from '#core/kubernetes/registryPath';
 import { currentStore, type Source } from '../../source';
 
 /** The scope of an audit, and the configuration to compare with. */

@@ -1,10 +1,10 @@
 /** What only the tab of an audit has: buttons, bars, the list of all objects, and the states without a result. */
 import * as l10n from '@vscode/l10n';
-import type { AuditProgress } from '../../../core/encryption/auditEncryption';
-import { numberText, textLanguage } from '../../../report/messageText';
-import type { ReportAction, ReportSection, ReportState, ReportView } from '../../../report/reportView';
-import { dateTimeText } from '../../../report/timeText';
-import type { Verdict } from '../../../report/verdict';
+import type { AuditProgress } from '#core/encryption/auditEncryption';
+import { numberText, textLanguage } from '#report/messageText';
+import type { ReportAction, ReportSection, ReportState, ReportView } from '#report/reportView';
+import { dateTimeText } from '#report/timeText';
+import type { Verdict } from '#report/verdict';
 import type { AuditRows } from './auditRows';
 import {
   type AtRestState,

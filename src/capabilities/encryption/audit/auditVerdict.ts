@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems, sumOf } from '../../../core/base/collections';
+import { presentItems, sumOf } from '#core/base/collections';
 import {
   type AuditReport,
   type ProviderCount,
   type UnreadableReason,
   unreadableEvidence,
-} from '../../../core/encryption/auditReport';
-import { firstNames, numberText, numberTexts, shortened } from '../../../report/messageText';
-import type { ReportView } from '../../../report/reportView';
-import { goodIfSeen } from '../../../report/verdict';
+} from '#core/encryption/auditReport';
+import { firstNames, numberText, numberTexts, shortened } from '#report/messageText';
+import type { ReportView } from '#report/reportView';
+import { goodIfSeen } from '#report/verdict';
 import { countText, type IsExpected, isEncrypted, plaintext, resourceText } from './atRestState';
 import type { AuditView, FindingAction } from './auditView';
 

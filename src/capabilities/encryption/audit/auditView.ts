@@ -1,6 +1,6 @@
 /** What an audit of encryption at rest shows, as data. None of it contains a secret value. */
 
-import type { Level, Verdict } from '../../../report/verdict';
+import type { Level, Verdict } from '#report/verdict';
 
 /**
  * How an object is stored in etcd. `labelled`: the value begins like an encrypted one, but cannot be decrypted without

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
+import { presentItems } from '#core/base/collections';
 import {
   type AuditFinding,
   type AuditFindingCode,
@@ -7,14 +7,14 @@ import {
   type UnreadableEvidence,
   type UnreadableReason,
   unreadableEvidence,
-} from '../../../core/encryption/auditReport';
-import { keyText } from '../../../core/keyspace/keyText';
-import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
-import { patient } from '../../../report/etcdctlCommand';
-import { describeLastResort } from '../../../report/lastResort';
-import { firstNames, numberText, shortened } from '../../../report/messageText';
-import { rewriteCommands } from '../../../report/rewriteCommands';
-import { levelOfStatus } from '../../../report/verdictLevels';
+} from '#core/encryption/auditReport';
+import { keyText } from '#core/keyspace/keyText';
+import { objectCommands } from '#core/kubernetes/kubectlCommands';
+import { patient } from '#report/etcdctlCommand';
+import { describeLastResort } from '#report/lastResort';
+import { firstNames, numberText, shortened } from '#report/messageText';
+import { rewriteCommands } from '#report/rewriteCommands';
+import { levelOfStatus } from '#report/verdictLevels';
 import { countText, type IsExpected, isEncrypted, resourceText } from './atRestState';
 import type { AtRestState, FindingAction, FindingView } from './auditView';
 

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { getOrCreate, presentItems } from '../../../core/base/collections';
+import { getOrCreate, presentItems } from '#core/base/collections';
 import {
   type AuditReport,
   otherEntriesName,
   type ProviderCount,
   type ResourceAudit,
-} from '../../../core/encryption/auditReport';
-import { numberText, shortened } from '../../../report/messageText';
+} from '#core/encryption/auditReport';
+import { numberText, shortened } from '#report/messageText';
 import { atRestText, encryptedState, plaintext } from './atRestState';
 import { type VerdictContext, verdictText } from './auditVerdict';
 import {

@@ -4,14 +4,14 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { usesPowerShell } from '../../../core/base/localShell';
-import { shellWord } from '../../../core/base/shellQuoting';
-import type { KeyUseReport } from '../../../core/encryption/keyUse';
-import type { RolloutStage } from '../../../core/encryption/rolloutStage';
-import type { PlainButton } from '../../../report/buttons';
-import { numberTexts } from '../../../report/messageText';
-import { paragraph, type ReportAction, type ReportFinding, type ReportStep } from '../../../report/reportView';
-import { rewriteCommands } from '../../../report/rewriteCommands';
+import { usesPowerShell } from '#core/base/localShell';
+import { shellWord } from '#core/base/shellQuoting';
+import type { KeyUseReport } from '#core/encryption/keyUse';
+import type { RolloutStage } from '#core/encryption/rolloutStage';
+import type { PlainButton } from '#report/buttons';
+import { numberTexts } from '#report/messageText';
+import { paragraph, type ReportAction, type ReportFinding, type ReportStep } from '#report/reportView';
+import { rewriteCommands } from '#report/rewriteCommands';
 
 /** A file that is being rolled out. It contains no keys. */
 export interface RolloutFile {

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { KeyUse, KeyUseReport } from '../../../core/encryption/keyUse';
-import { keyText } from '../../../core/keyspace/keyText';
-import { buildTable } from '../../../report/buildTable';
-import { shortenedKey } from '../../../report/keyInput';
-import { andMore, nameText, numberText, numberTexts, shortened } from '../../../report/messageText';
-import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
-import { offeredActions } from '../../../report/reportView';
+import { presentItems } from '#core/base/collections';
+import type { KeyUse, KeyUseReport } from '#core/encryption/keyUse';
+import { keyText } from '#core/keyspace/keyText';
+import { buildTable } from '#report/buildTable';
+import { shortenedKey } from '#report/keyInput';
+import { andMore, nameText, numberText, numberTexts, shortened } from '#report/messageText';
+import type { ReportAction, ReportSection, ReportView } from '#report/reportView';
+import { offeredActions } from '#report/reportView';
 import {
   checkName,
   isWrittenByAll,

@@ -1,6 +1,6 @@
-import { textFromBytes } from '../../../core/base/bytes';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { textFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 
 export const maxServers = 100;
 

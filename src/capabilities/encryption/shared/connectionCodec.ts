@@ -1,7 +1,7 @@
-import { EtcdscopeError } from '../../../core/base/errors';
-import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
-import type { ValueCodec } from '../../../core/writes/valueCodec';
-import type { ConnectionKey } from '../../../report/connectionConfiguration';
+import { EtcdscopeError } from '#core/base/errors';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import type { ValueCodec } from '#core/writes/valueCodec';
+import type { ConnectionKey } from '#report/connectionConfiguration';
 import type { AtRest, OpenedValue } from './atRestValues';
 
 /**

@@ -1,13 +1,13 @@
-import { getOrCreate } from '../../../core/base/collections';
-import type { Disposable } from '../../../core/base/disposable';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { fullPath } from '../../../core/base/regularFile';
-import type { KmsEncrypt } from '../../../core/encryption/encryptAtRest';
-import type { EncryptionConfiguration, KmsProvider } from '../../../core/encryption/encryptionConfiguration';
-import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
-import type { KmsPlugin } from '../../../core/etcd/kmsPlugin';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { getOrCreate } from '#core/base/collections';
+import type { Disposable } from '#core/base/disposable';
+import { EtcdscopeError } from '#core/base/errors';
+import { fullPath } from '#core/base/regularFile';
+import type { KmsEncrypt } from '#core/encryption/encryptAtRest';
+import type { EncryptionConfiguration, KmsProvider } from '#core/encryption/encryptionConfiguration';
+import type { KmsDecrypt, KmsKeyId } from '#core/encryption/kmsDecrypt';
+import type { KmsPlugin } from '#core/etcd/kmsPlugin';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { OpenOptions } from './atRestValues';
 import { configurationVersion, openKeyFile, readKeyFile } from './readConfiguration';
 
@@ -141,7 +141,7 @@ export class ConnectionVault implements Disposable {
       throw notCalled(provider);
     }
     return getOrCreate(this.plugins, name, () =>
-      import('../../../core/etcd/kmsPlugin').then(({ openKmsPlugin }) =>
+      import('#core/etcd/kmsPlugin').then(({ openKmsPlugin }) =>
         openKmsPlugin({
           name,
           socket: fullPath(socket.replace(/^unix:\/\//, '')),

@@ -1,4 +1,4 @@
-import type { ReadOptions } from '../../../core/inspection/inspect';
+import type { ReadOptions } from '#core/inspection/inspect';
 import type { AtRest } from './atRestValues';
 
 /** The default maximum number of calls to the plugins of KMS providers. */

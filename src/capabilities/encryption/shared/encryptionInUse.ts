@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
-import { throwUnless } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { walkValues } from '../../../core/keyspace/walkValues';
-import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
-import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
-import { type EtcdPrefixes, registryOfKey } from '../../../core/kubernetes/registryPath';
+import { bytesFromText, startsWithBytes } from '#core/base/bytes';
+import { throwUnless } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { walkValues } from '#core/keyspace/walkValues';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { describeStoredKey } from '#core/kubernetes/registryObjects';
+import { type EtcdPrefixes, registryOfKey } from '#core/kubernetes/registryPath';
 import type { Encryption } from './atRestValues';
 
 /** Maximum number of objects of the same resource that are searched for the new key. */

@@ -1,4 +1,4 @@
-import type { Disposable } from '../../../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 import type { Source } from '../../source';
 import type { AtRest } from './atRestValues';
 import { ConnectionVaults } from './vaultsByConnection';

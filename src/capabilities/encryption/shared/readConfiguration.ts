@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { readRegularFile, statRegularFile, withPurpose } from '../../../core/base/regularFile';
-import { readTextFile, toUtf8 } from '../../../core/base/textFile';
-import { parseToken, readBootstrapConfiguration } from '../../../core/encryption/bootstrapData';
-import type { EncryptionConfiguration } from '../../../core/encryption/encryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../core/encryption/parseEncryptionConfiguration';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readSmallFiles } from '../../../core/snapshot/archiveEntries';
-import { readFormat, unpackError } from '../../../core/snapshot/unpacking';
+import { EtcdscopeError } from '#core/base/errors';
+import { readRegularFile, statRegularFile, withPurpose } from '#core/base/regularFile';
+import { readTextFile, toUtf8 } from '#core/base/textFile';
+import { parseToken, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
+import type { EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { readSmallFiles } from '#core/snapshot/archiveEntries';
+import { readFormat, unpackError } from '#core/snapshot/unpacking';
 
 /** Maximum size in bytes. A real file has a few thousand. */
 const maxBytes = 1024 * 1024;

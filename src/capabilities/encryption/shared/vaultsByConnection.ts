@@ -1,24 +1,24 @@
-import { getOrCreate } from '../../../core/base/collections';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import type { Event } from '../../../core/base/emitter';
-import { EtcdscopeError, hasCode, throwIfUnexpected } from '../../../core/base/errors';
-import { withFirstKey } from '../../../core/encryption/createEncryptionConfiguration';
-import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
-import { sealAtRest } from '../../../core/encryption/encryptAtRest';
+import { getOrCreate } from '#core/base/collections';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import type { Event } from '#core/base/emitter';
+import { EtcdscopeError, hasCode, throwIfUnexpected } from '#core/base/errors';
+import { withFirstKey } from '#core/encryption/createEncryptionConfiguration';
+import { decryptAtRest } from '#core/encryption/decryptAtRest';
+import { sealAtRest } from '#core/encryption/encryptAtRest';
 import {
   type EncryptionConfiguration,
   type GroupResource,
   hasKey,
   providersOf,
-} from '../../../core/encryption/encryptionConfiguration';
-import { candidatesFor, keysOfResource, type ProviderCheck } from '../../../core/encryption/keyCandidates';
-import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
-import { parseAtRest } from '../../../core/encryption/parseAtRest';
-import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
-import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
-import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
-import type { ConnectionConfiguration, ConnectionKey } from '../../../report/connectionConfiguration';
-import type { KnownConnection } from '../../../report/errors/knownConnections';
+} from '#core/encryption/encryptionConfiguration';
+import { candidatesFor, keysOfResource, type ProviderCheck } from '#core/encryption/keyCandidates';
+import type { KmsDecrypt, KmsKeyId } from '#core/encryption/kmsDecrypt';
+import { parseAtRest } from '#core/encryption/parseAtRest';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { describeStoredKey } from '#core/kubernetes/registryObjects';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
+import type { ConnectionConfiguration, ConnectionKey } from '#report/connectionConfiguration';
+import type { KnownConnection } from '#report/errors/knownConnections';
 import type { Source } from '../../source';
 import type { AtRestValues, Encryption, OpenedValue, OpenOptions, SealedValue, SealOptions } from './atRestValues';
 import { ConnectionVault } from './connectionVault';

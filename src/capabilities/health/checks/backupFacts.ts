@@ -1,8 +1,8 @@
 /** The part of Check Backups that is a finding of health. */
 
 import * as l10n from '@vscode/l10n';
-import { hasCode, throwIfAborted } from '../../../core/base/errors';
-import type { BackupFacts, HealthFacts } from '../../../core/health/healthFacts';
+import { hasCode, throwIfAborted } from '#core/base/errors';
+import type { BackupFacts, HealthFacts } from '#core/health/healthFacts';
 import { findNewest, judgeBackups } from '../../backups/check/backupsView';
 import { judgeFailure } from '../../backups/check/judgeFailure';
 import { parseMaxAge } from '../../backups/check/maxAge';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { CheckId, CheckOf } from '../../../core/health/healthReport';
-import { nameCommand } from '../../../report/nameCommand';
-import type { ReportView } from '../../../report/reportView';
-import { withoutPeriod } from '../../../report/sentences';
-import { levelRanks } from '../../../report/verdictLevels';
+import type { CheckId, CheckOf } from '#core/health/healthReport';
+import { nameCommand } from '#report/nameCommand';
+import type { ReportView } from '#report/reportView';
+import { withoutPeriod } from '#report/sentences';
+import { levelRanks } from '#report/verdictLevels';
 import { checkTexts } from './texts/allCheckTexts';
 
 /**

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { Shape, ShapeType } from '../../../core/base/shape';
-import { collectFacts, collectKineFacts } from '../../../core/health/collectFacts';
-import { evaluateHealth } from '../../../core/health/evaluateHealth';
-import type { HealthFacts } from '../../../core/health/healthFacts';
-import type { HealthReport } from '../../../core/health/healthReport';
-import { reusableKeyFacts } from '../../../core/health/kubernetesFacts';
-import type { ThresholdChanges } from '../../../core/health/thresholds';
+import type { Shape, ShapeType } from '#core/base/shape';
+import { collectFacts, collectKineFacts } from '#core/health/collectFacts';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { HealthFacts } from '#core/health/healthFacts';
+import type { HealthReport } from '#core/health/healthReport';
+import { reusableKeyFacts } from '#core/health/kubernetesFacts';
+import type { ThresholdChanges } from '#core/health/thresholds';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { findBackupFacts } from './backupFacts';
 import { type HealthOutcome, healthExport } from './healthOutcome';

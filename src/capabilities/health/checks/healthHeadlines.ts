@@ -4,13 +4,13 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { HealthArea } from '../../../core/health/checkResult';
-import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkTraits';
-import { countStatuses } from '../../../core/health/evaluateHealth';
-import { isProblem } from '../../../core/health/gradeStatus';
-import { firstNames } from '../../../report/messageText';
-import { goodIfSeen, type Verdict } from '../../../report/verdict';
+import { presentItems } from '#core/base/collections';
+import type { HealthArea } from '#core/health/checkResult';
+import { alwaysThreatensService, areaOfCheck } from '#core/health/checkTraits';
+import { countStatuses } from '#core/health/evaluateHealth';
+import { isProblem } from '#core/health/gradeStatus';
+import { firstNames } from '#report/messageText';
+import { goodIfSeen, type Verdict } from '#report/verdict';
 import type { HealthResult } from './healthOutcome';
 import { countsText, verdictReasons } from './healthVerdict';
 import type { CheckView } from './healthView';

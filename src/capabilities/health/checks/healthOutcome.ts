@@ -1,9 +1,9 @@
-import type { EtcdscopeError } from '../../../core/base/errors';
-import type { CheckStatus } from '../../../core/health/checkResult';
-import type { HealthFacts } from '../../../core/health/healthFacts';
-import type { HealthReport } from '../../../core/health/healthReport';
-import { isDown } from '../../../core/health/quorum';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import type { EtcdscopeError } from '#core/base/errors';
+import type { CheckStatus } from '#core/health/checkResult';
+import type { HealthFacts } from '#core/health/healthFacts';
+import type { HealthReport } from '#core/health/healthReport';
+import { isDown } from '#core/health/quorum';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 
 interface Checked {
   /** True if earlier checks found Kubernetes objects; undefined if none of them could read the keyspace. */

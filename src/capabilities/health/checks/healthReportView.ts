@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { groupBy, presentItems } from '../../../core/base/collections';
-import { alwaysThreatensService } from '../../../core/health/checkTraits';
-import { hasUnhealthyMember } from '../../../core/health/judgeMembers';
-import { judgeClusterCondition } from '../../../core/health/quorum';
-import { buildTable } from '../../../report/buildTable';
-import type { PlainButton } from '../../../report/buttons';
-import { problemText } from '../../../report/errors/problemText';
-import { etcdctlCommand } from '../../../report/etcdctlCommand';
-import { andMore, millisecondsText, numberText, textLanguage } from '../../../report/messageText';
-import { forceNewClusterAdvice, onlyEndpointAdvice } from '../../../report/quorumText';
+import { groupBy, presentItems } from '#core/base/collections';
+import { alwaysThreatensService } from '#core/health/checkTraits';
+import { hasUnhealthyMember } from '#core/health/judgeMembers';
+import { judgeClusterCondition } from '#core/health/quorum';
+import { buildTable } from '#report/buildTable';
+import type { PlainButton } from '#report/buttons';
+import { problemText } from '#report/errors/problemText';
+import { etcdctlCommand } from '#report/etcdctlCommand';
+import { andMore, millisecondsText, numberText, textLanguage } from '#report/messageText';
+import { forceNewClusterAdvice, onlyEndpointAdvice } from '#report/quorumText';
 import {
   type Prose,
   paragraph,
@@ -16,11 +16,11 @@ import {
   type ReportFinding,
   type ReportSection,
   type ReportView,
-} from '../../../report/reportView';
-import { sentencesOf, withoutPeriod } from '../../../report/sentences';
-import { dateTimeText } from '../../../report/timeText';
-import { unconfirmed, type Verdict } from '../../../report/verdict';
-import { levelOfStatus } from '../../../report/verdictLevels';
+} from '#report/reportView';
+import { sentencesOf, withoutPeriod } from '#report/sentences';
+import { dateTimeText } from '#report/timeText';
+import { unconfirmed, type Verdict } from '#report/verdict';
+import { levelOfStatus } from '#report/verdictLevels';
 import { healthHeadlines } from './healthHeadlines';
 import {
   type HealthOutcome,

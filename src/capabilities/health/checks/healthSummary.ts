@@ -1,8 +1,8 @@
-import { presentItems } from '../../../core/base/collections';
-import { visibleText } from '../../../core/base/visibleText';
-import { countStatuses } from '../../../core/health/evaluateHealth';
-import { problemText } from '../../../report/errors/problemText';
-import { firstTexts } from '../../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import { visibleText } from '#core/base/visibleText';
+import { countStatuses } from '#core/health/evaluateHealth';
+import { problemText } from '#report/errors/problemText';
+import { firstTexts } from '#report/messageText';
 import type { HealthOutcome, HealthResult, Unreached } from './healthOutcome';
 import { clusterText, countsText, statusSymbols, verdictReason, verdictWord } from './healthVerdict';
 import { checkViews, type Wording } from './healthView';

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { CheckStatus } from '../../../core/health/checkResult';
-import type { ClusterFacts } from '../../../core/health/healthFacts';
-import type { HealthReport } from '../../../core/health/healthReport';
-import { intermediaryTexts } from '../../../report/intermediaryText';
-import { millisecondsText, nameText, numberText } from '../../../report/messageText';
-import { withoutPeriod } from '../../../report/sentences';
-import { levelSymbols } from '../../../report/verdictLevels';
+import { presentItems } from '#core/base/collections';
+import type { CheckStatus } from '#core/health/checkResult';
+import type { ClusterFacts } from '#core/health/healthFacts';
+import type { HealthReport } from '#core/health/healthReport';
+import { intermediaryTexts } from '#report/intermediaryText';
+import { millisecondsText, nameText, numberText } from '#report/messageText';
+import { withoutPeriod } from '#report/sentences';
+import { levelSymbols } from '#report/verdictLevels';
 import type { OutdatedReason } from './healthOutcome';
 import type { CheckView } from './healthView';
 

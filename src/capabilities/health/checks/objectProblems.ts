@@ -1,8 +1,8 @@
 /** The part of Find Leftovers that is a finding of health. */
 
-import { emptyBytes } from '../../../core/base/bytes';
-import { withinDeadline } from '../../../core/base/timers';
-import { Deadline } from '../../../core/health/deadline';
+import { emptyBytes } from '#core/base/bytes';
+import { withinDeadline } from '#core/base/timers';
+import { Deadline } from '#core/health/deadline';
 import {
   type Fact,
   type HealthFacts,
@@ -11,10 +11,10 @@ import {
   notAskedFact,
   type ObjectProblems,
   settleAsFact,
-} from '../../../core/health/healthFacts';
-import type { LeftoverReason } from '../../../core/inspection/leftoverReport';
-import { keyText } from '../../../core/keyspace/keyText';
-import { compressedObjectsText } from '../../../report/compressedTexts';
+} from '#core/health/healthFacts';
+import type { LeftoverReason } from '#core/inspection/leftoverReport';
+import { keyText } from '#core/keyspace/keyText';
+import { compressedObjectsText } from '#report/compressedTexts';
 import type { RunContext } from '../../capability';
 import type { ClusterSource } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';

@@ -1,5 +1,5 @@
-import { isRecord } from '../../../core/base/collections';
-import { defaultThresholds, type ThresholdChanges, type ThresholdName } from '../../../core/health/thresholds';
+import { isRecord } from '#core/base/collections';
+import { defaultThresholds, type ThresholdChanges, type ThresholdName } from '#core/health/thresholds';
 
 /** A problem at one place of the setting. */
 export interface ThresholdProblem {

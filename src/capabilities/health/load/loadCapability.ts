@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
-import { throwIfAborted } from '../../../core/base/errors';
-import { count, type Shape, type ShapeType } from '../../../core/base/shape';
-import { startMeasuringLoad } from '../../../core/health/measureLoad';
-import { numberTexts } from '../../../report/messageText';
+import { throwIfAborted } from '#core/base/errors';
+import { count, type Shape, type ShapeType } from '#core/base/shape';
+import { startMeasuringLoad } from '#core/health/measureLoad';
+import { numberTexts } from '#report/messageText';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { type Load, loadOf, loadReport } from './loadView';
 

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import { usesPowerShell } from '../../../core/base/localShell';
-import type { Problem } from '../../../core/health/healthFacts';
-import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '../../../core/health/measureLoad';
-import { buildTable } from '../../../report/buildTable';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { problemText } from '../../../report/errors/problemText';
-import { shownKey } from '../../../report/keyInput';
-import { bytesText, nameText, numberText, textLanguage } from '../../../report/messageText';
-import { quantityText } from '../../../report/quantityText';
-import { prose, type ReportSection, type ReportView } from '../../../report/reportView';
-import type { Verdict } from '../../../report/verdict';
+import { presentItems } from '#core/base/collections';
+import { usesPowerShell } from '#core/base/localShell';
+import type { Problem } from '#core/health/healthFacts';
+import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '#core/health/measureLoad';
+import { buildTable } from '#report/buildTable';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { problemText } from '#report/errors/problemText';
+import { shownKey } from '#report/keyInput';
+import { bytesText, nameText, numberText, textLanguage } from '#report/messageText';
+import { quantityText } from '#report/quantityText';
+import { prose, type ReportSection, type ReportView } from '#report/reportView';
+import type { Verdict } from '#report/verdict';
 import { memberName } from '../../memberFacts';
 
 type LoadedMember = MeasuredLoad & { readonly name: string };

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import type { QuorumView } from '../../../report/membersView';
-import { numberText, numberTexts } from '../../../report/messageText';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import type { QuorumView } from '#report/membersView';
+import { numberText, numberTexts } from '#report/messageText';
 import { chooseLevel, type ViewContext } from './viewContext';
 
 const hour = 60 * 60 * 1000;

@@ -1,26 +1,26 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import { parseRoute } from '../../../core/base/routeName';
-import { failedMemberStatus } from '../../../core/health/gradeStatus';
-import type { ClusterFacts, EndpointFacts } from '../../../core/health/healthFacts';
-import { errorOfFact } from '../../../core/health/healthFacts';
-import { judgeMembers } from '../../../core/health/judgeMembers';
-import { findUnusedHosts, highestInStatuses, unusedEndpoints, wasNotAsked } from '../../../core/health/quorum';
-import { problemText } from '../../../report/errors/problemText';
-import { intermediaryTexts } from '../../../report/intermediaryText';
+import { presentItems } from '#core/base/collections';
+import { parseRoute } from '#core/base/routeName';
+import { failedMemberStatus } from '#core/health/gradeStatus';
+import type { ClusterFacts, EndpointFacts } from '#core/health/healthFacts';
+import { errorOfFact } from '#core/health/healthFacts';
+import { judgeMembers } from '#core/health/judgeMembers';
+import { findUnusedHosts, highestInStatuses, unusedEndpoints, wasNotAsked } from '#core/health/quorum';
+import { problemText } from '#report/errors/problemText';
+import { intermediaryTexts } from '#report/intermediaryText';
 import {
   type DashboardView,
   type HistoryView,
   type MemberView,
   maxMembers,
   type QuorumView,
-} from '../../../report/membersView';
-import { nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
-import { nameCommand } from '../../../report/nameCommand';
-import { unusedHostAdvice } from '../../../report/quorumText';
-import { dateTimeText, timeText } from '../../../report/timeText';
-import type { Level } from '../../../report/verdict';
-import { levelOfStatus } from '../../../report/verdictLevels';
+} from '#report/membersView';
+import { nameText, numberText, shortened, textLanguage } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
+import { unusedHostAdvice } from '#report/quorumText';
+import { dateTimeText, timeText } from '#report/timeText';
+import type { Level } from '#report/verdict';
+import { levelOfStatus } from '#report/verdictLevels';
 import { memberIdText } from '../../memberFacts';
 import { isSilence, silenceText } from '../../silenceText';
 import { metricsNotes } from './memberNotes';

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import { getOrCreate } from '../../../core/base/collections';
-import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '../../../core/health/healthFacts';
-import { readProblemOf } from '../../../core/health/judgeMembers';
-import { alarmOfError } from '../../../core/health/statusAlarms';
-import { problemText } from '../../../report/errors/problemText';
-import { adviseOnDefragmenting } from '../../../report/memberStateText';
-import type { NoteView } from '../../../report/membersView';
-import { shortened } from '../../../report/messageText';
-import { nameCommand } from '../../../report/nameCommand';
-import { rootOnlyText } from '../../../report/rootOnlyText';
-import type { Level } from '../../../report/verdict';
-import { levelRanks } from '../../../report/verdictLevels';
+import { getOrCreate } from '#core/base/collections';
+import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '#core/health/healthFacts';
+import { readProblemOf } from '#core/health/judgeMembers';
+import { alarmOfError } from '#core/health/statusAlarms';
+import { problemText } from '#report/errors/problemText';
+import { adviseOnDefragmenting } from '#report/memberStateText';
+import type { NoteView } from '#report/membersView';
+import { shortened } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
+import { rootOnlyText } from '#report/rootOnlyText';
+import type { Level } from '#report/verdict';
+import { levelRanks } from '#report/verdictLevels';
 import { memberIdText, memberName } from '../../memberFacts';
 import type { ViewContext } from './viewContext';
 

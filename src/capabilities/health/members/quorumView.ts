@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { memberCountStatus, quorumStatus, worstOfStatuses } from '../../../core/health/gradeStatus';
-import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health/healthFacts';
+import { memberCountStatus, quorumStatus, worstOfStatuses } from '#core/health/gradeStatus';
+import type { ClusterFacts, MemberFacts, QuorumFacts } from '#core/health/healthFacts';
 import {
   findOutvoted,
   findUnavailable,
   hasUnhealthyMember,
   judgeMembers,
   readProblemOf,
-} from '../../../core/health/judgeMembers';
-import type { MemberState } from '../../../core/health/memberState';
+} from '#core/health/judgeMembers';
+import type { MemberState } from '#core/health/memberState';
 import {
   hasAlarm,
   hasProvenQuorum,
@@ -16,21 +16,21 @@ import {
   highestInStatuses,
   isDown,
   unreachedPeers,
-} from '../../../core/health/quorum';
-import { isLeaderSlow } from '../../../core/health/slowLeader';
-import { proxyReadsText } from '../../../report/intermediaryText';
+} from '#core/health/quorum';
+import { isLeaderSlow } from '#core/health/slowLeader';
+import { proxyReadsText } from '#report/intermediaryText';
 import {
   adviseOnDefragmenting,
   describeCorruptAlarm,
   describeOutvoted,
   describeUnavailable,
-} from '../../../report/memberStateText';
-import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../../report/membersView';
-import { nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
-import { nameCommand } from '../../../report/nameCommand';
-import { quantityText } from '../../../report/quantityText';
-import { onlyEndpointAdvice, ownNodesAdvice, quorumText } from '../../../report/quorumText';
-import { levelOfStatus } from '../../../report/verdictLevels';
+} from '#report/memberStateText';
+import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '#report/membersView';
+import { nameText, numberText, numberTexts, textLanguage } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
+import { quantityText } from '#report/quantityText';
+import { onlyEndpointAdvice, ownNodesAdvice, quorumText } from '#report/quorumText';
+import { levelOfStatus } from '#report/verdictLevels';
 import { memberKey, memberName } from '../../memberFacts';
 import { certificateHeadline } from './certificateHeadline';
 import { findKnown, type KnownMember, reachOf, roleOf, roleText } from './oneMemberView';

@@ -1,7 +1,7 @@
-import { presentItems } from '../../../core/base/collections';
-import type { MemberStatus } from '../../../core/etcd/memberStatus';
-import type { ClusterFacts, Problem } from '../../../core/health/healthFacts';
-import { type FactName, factNames, type MemberView } from '../../../report/membersView';
+import { presentItems } from '#core/base/collections';
+import type { MemberStatus } from '#core/etcd/memberStatus';
+import type { ClusterFacts, Problem } from '#core/health/healthFacts';
+import { type FactName, factNames, type MemberView } from '#report/membersView';
 
 /**
  * Returns the raw answers of the members in the format of `etcdctl endpoint status -w json`

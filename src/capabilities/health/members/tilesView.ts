@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { memberSpaceOf } from '../../../core/health/memberSpace';
-import { highestInStatuses } from '../../../core/health/quorum';
-import type { TileView } from '../../../report/membersView';
-import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import { memberSpaceOf } from '#core/health/memberSpace';
+import { highestInStatuses } from '#core/health/quorum';
+import type { TileView } from '#report/membersView';
+import { bytesText, numberText, shortened, textLanguage } from '#report/messageText';
 import { isRefused, memberIdText, memberName, readTimeText } from '../../memberFacts';
 import { quotaText } from './quotaText';
 import { rateConcerns, type ViewContext } from './viewContext';

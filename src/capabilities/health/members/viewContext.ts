@@ -1,9 +1,9 @@
-import type { Limit } from '../../../core/health/checkResult';
-import { grade } from '../../../core/health/gradeStatus';
-import type { HealthThresholds } from '../../../core/health/thresholds';
-import type { KnownConnections } from '../../../report/errors/knownConnections';
-import type { Level } from '../../../report/verdict';
-import { levelOfStatus } from '../../../report/verdictLevels';
+import type { Limit } from '#core/health/checkResult';
+import { grade } from '#core/health/gradeStatus';
+import type { HealthThresholds } from '#core/health/thresholds';
+import type { KnownConnections } from '#report/errors/knownConnections';
+import type { Level } from '#report/verdict';
+import { levelOfStatus } from '#report/verdictLevels';
 
 /** What is needed to convert facts to text. */
 export interface ViewContext {

@@ -1,7 +1,7 @@
 /** The parts that the Overviews of a cluster and of a file share. */
 
 import * as l10n from '@vscode/l10n';
-import type { ReportAction, ReportFinding, ReportSection } from '../../../report/reportView';
+import type { ReportAction, ReportFinding, ReportSection } from '#report/reportView';
 import type { JudgedTile } from './liveTiles';
 
 export function finderField(): ReportAction {

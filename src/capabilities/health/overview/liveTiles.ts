@@ -1,19 +1,19 @@
 /** The tiles that are refreshed automatically, because the members can answer them without reading keys. */
 
 import * as l10n from '@vscode/l10n';
-import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
-import type { CheckId } from '../../../core/health/healthReport';
-import { findOutvoted, findUnavailable, judgeMembers } from '../../../core/health/judgeMembers';
-import { memberSpaceOf } from '../../../core/health/memberSpace';
-import type { MemberState } from '../../../core/health/memberState';
-import { hasAlarm } from '../../../core/health/quorum';
-import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';
-import { describeCorruptAlarm } from '../../../report/memberStateText';
-import { bytesText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
-import { shareText } from '../../../report/quantityText';
-import type { ReportAction, ReportTile } from '../../../report/reportView';
-import { withoutPeriod } from '../../../report/sentences';
-import type { Level } from '../../../report/verdict';
+import type { ClusterFacts, FirstAnswers } from '#core/health/healthFacts';
+import type { CheckId } from '#core/health/healthReport';
+import { findOutvoted, findUnavailable, judgeMembers } from '#core/health/judgeMembers';
+import { memberSpaceOf } from '#core/health/memberSpace';
+import type { MemberState } from '#core/health/memberState';
+import { hasAlarm } from '#core/health/quorum';
+import { type ThresholdChanges, thresholdsWith } from '#core/health/thresholds';
+import { describeCorruptAlarm } from '#report/memberStateText';
+import { bytesText, numberText, numberTexts, textLanguage } from '#report/messageText';
+import { shareText } from '#report/quantityText';
+import type { ReportAction, ReportTile } from '#report/reportView';
+import { withoutPeriod } from '#report/sentences';
+import type { Level } from '#report/verdict';
 import { memberName } from '../../memberFacts';
 import { describeMembers, proxyView, quorumLevel } from '../members/quorumView';
 

@@ -1,13 +1,13 @@
 /** The tiles that show what an earlier check has found, and how long ago. */
 
 import * as l10n from '@vscode/l10n';
-import { isProblem } from '../../../core/health/gradeStatus';
-import type { KubernetesFacts } from '../../../core/health/healthFacts';
-import { ageText, durationText, numberTexts } from '../../../report/messageText';
-import type { ReportAction, ReportTile } from '../../../report/reportView';
-import { withoutPeriod } from '../../../report/sentences';
-import type { Level } from '../../../report/verdict';
-import { levelRanks } from '../../../report/verdictLevels';
+import { isProblem } from '#core/health/gradeStatus';
+import type { KubernetesFacts } from '#core/health/healthFacts';
+import { ageText, durationText, numberTexts } from '#report/messageText';
+import type { ReportAction, ReportTile } from '#report/reportView';
+import { withoutPeriod } from '#report/sentences';
+import type { Level } from '#report/verdict';
+import { levelRanks } from '#report/verdictLevels';
 import { countText } from '../../encryption/audit/atRestState';
 import { concernVerdict } from '../checks/concernVerdict';
 import { type HealthOutcome, keysReadAt } from '../checks/healthOutcome';

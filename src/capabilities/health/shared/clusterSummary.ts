@@ -1,8 +1,8 @@
 /** Ranks several clusters by how urgently they need attention. */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import { nameText, numberText, shortened } from '../../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import { nameText, numberText, shortened } from '#report/messageText';
 
 /**
  * The levels of urgency, highest first. Problems of availability rank above findings that can wait, such as those about

@@ -1,17 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
-import {
-  ageText,
-  bytesText,
-  firstNames,
-  keysText,
-  nameText,
-  numberText,
-  textLanguage,
-} from '../../../report/messageText';
-import type { ReportTile, ReportView } from '../../../report/reportView';
-import { dateTimeText } from '../../../report/timeText';
+import { presentItems } from '#core/base/collections';
+import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
+import { ageText, bytesText, firstNames, keysText, nameText, numberText, textLanguage } from '#report/messageText';
+import type { ReportTile, ReportView } from '#report/reportView';
+import { dateTimeText } from '#report/timeText';
 import { isCutOff } from '../../backups/status/statusReport';
 import { finderField, glanceSections, rareFinding } from '../overview/glance';
 import { encryptionTile, leftoversTile, upgradesTile } from '../overview/savedTiles';

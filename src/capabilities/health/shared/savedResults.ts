@@ -1,5 +1,5 @@
-import { count, list, oneOf, optional, record, type ShapeType, text } from '../../../core/base/shape';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { count, list, oneOf, optional, record, type ShapeType, text } from '#core/base/shape';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 
 const subjects = ['backup', 'backupCheck', 'encryption', 'etcdUpgrade', 'kubernetesUpgrade', 'leftovers'] as const;
 export type SavedSubject = (typeof subjects)[number];

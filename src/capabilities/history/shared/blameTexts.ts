@@ -1,14 +1,14 @@
 /** Describes the history of a field, without claiming more than the sources prove. */
 
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { TimeSpan } from '../../../core/keyspace/revisionClock';
-import type { FoundUser } from '../../../core/kubernetes/auditLog';
-import type { FieldHistory, FieldPeriod } from '../../../core/kubernetes/fieldHistory';
-import type { FieldOwner } from '../../../core/kubernetes/fieldOwners';
-import { userWords } from '../../../report/changeWords';
-import { durationText, nameText } from '../../../report/messageText';
-import { revisionText } from '../../../report/revisionText';
+import { presentItems } from '#core/base/collections';
+import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { FoundUser } from '#core/kubernetes/auditLog';
+import type { FieldHistory, FieldPeriod } from '#core/kubernetes/fieldHistory';
+import type { FieldOwner } from '#core/kubernetes/fieldOwners';
+import { userWords } from '#report/changeWords';
+import { durationText, nameText } from '#report/messageText';
+import { revisionText } from '#report/revisionText';
 import { unusedFileNotes } from '../joinFiles';
 import type { KeyStates, WrittenState } from './keyStates';
 

@@ -1,6 +1,6 @@
-import type { CallOptions } from '../../../core/base/keyValue';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { oldestRevision } from '../../../core/keyspace/oldestRevision';
+import type { CallOptions } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { oldestRevision } from '#core/keyspace/oldestRevision';
 import { timeOfRevision } from '../../revisionTimes';
 import { revisionAndTime } from '../../timeSpanTexts';
 

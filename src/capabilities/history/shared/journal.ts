@@ -1,8 +1,8 @@
 /** What etcdscope has observed and done, which What Changed lists with the writes of others. */
 import * as l10n from '@vscode/l10n';
-import { count, list, oneOf, record, type ShapeType, text } from '../../../core/base/shape';
-import { buildTable } from '../../../report/buildTable';
-import type { ReportSection } from '../../../report/reportView';
+import { count, list, oneOf, record, type ShapeType, text } from '#core/base/shape';
+import { buildTable } from '#report/buildTable';
+import type { ReportSection } from '#report/reportView';
 
 /** The maximum number of entries, for all connections together. */
 export const maxEntries = 1000;

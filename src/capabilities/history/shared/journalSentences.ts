@@ -1,8 +1,8 @@
 /** The sentences of new entries of the journal. They are separate because they load the texts of all errors. */
 import * as l10n from '@vscode/l10n';
-import type { ClusterCondition } from '../../../core/health/quorum';
-import { errorSummary } from '../../../report/errors/errorSentences';
-import { firstNames, nameText } from '../../../report/messageText';
+import type { ClusterCondition } from '#core/health/quorum';
+import { errorSummary } from '#report/errors/errorSentences';
+import { firstNames, nameText } from '#report/messageText';
 
 /**
  * Returns sentences about how the condition of a cluster has changed. Returns none for the first check of a healthy

@@ -1,8 +1,8 @@
-import { isAlarming, isStoppedController } from '../../../core/inspection/alarmingChanges';
-import type { ChangeTimeline, TimelineLine, TimelineProblem } from '../../../core/inspection/changeTimeline';
-import type { Waiting } from '../../../core/inspection/findWaiting';
-import type { Level } from '../../../report/verdict';
-import { subjectText } from '../../../report/whatChangedTexts';
+import { isAlarming, isStoppedController } from '#core/inspection/alarmingChanges';
+import type { ChangeTimeline, TimelineLine, TimelineProblem } from '#core/inspection/changeTimeline';
+import type { Waiting } from '#core/inspection/findWaiting';
+import type { Level } from '#report/verdict';
+import { subjectText } from '#report/whatChangedTexts';
 
 interface AskedTimeline extends ChangeTimeline, Waiting {
   readonly focus?: string | undefined;

@@ -1,20 +1,14 @@
 /** What a tab shows of a timeline: buttons instead of commands, local times, and the writes of one line. */
 
 import * as l10n from '@vscode/l10n';
-import { equalBytes } from '../../../core/base/bytes';
-import type { TimelineLine, TimelineWrite } from '../../../core/inspection/changeTimeline';
-import { keyText } from '../../../core/keyspace/keyText';
-import { buildTable } from '../../../report/buildTable';
-import { about } from '../../../report/buttons';
-import { numberText } from '../../../report/messageText';
-import {
-  againAction,
-  exportAction,
-  offeredActions,
-  type ReportAction,
-  type ReportView,
-} from '../../../report/reportView';
-import { causeText, effectTexts } from '../../../report/whatChangedTexts';
+import { equalBytes } from '#core/base/bytes';
+import type { TimelineLine, TimelineWrite } from '#core/inspection/changeTimeline';
+import { keyText } from '#core/keyspace/keyText';
+import { buildTable } from '#report/buildTable';
+import { about } from '#report/buttons';
+import { numberText } from '#report/messageText';
+import { againAction, exportAction, offeredActions, type ReportAction, type ReportView } from '#report/reportView';
+import { causeText, effectTexts } from '#report/whatChangedTexts';
 import type { Medium } from '../../capability';
 import { localTime } from '../../timeSpanTexts';
 import { type JournalEntry, journalSection } from '../shared/journal';

@@ -1,20 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { groupBy, presentItems } from '../../../core/base/collections';
-import { isStoppedController } from '../../../core/inspection/alarmingChanges';
-import type {
-  ChangeTimeline,
-  TimelineLine,
-  TimelineProblem,
-  TimelineWrite,
-} from '../../../core/inspection/changeTimeline';
-import { canPredateChange } from '../../../core/inspection/changeTimeline';
-import type { Waiting } from '../../../core/inspection/findWaiting';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { ButtonAbout, PlainButton, RefineButton } from '../../../report/buttons';
-import { unrecordedReason } from '../../../report/changeWords';
-import { atRevision, firstNames, nameText, numberText } from '../../../report/messageText';
-import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
-import type { Level } from '../../../report/verdict';
+import { groupBy, presentItems } from '#core/base/collections';
+import { isStoppedController } from '#core/inspection/alarmingChanges';
+import type { ChangeTimeline, TimelineLine, TimelineProblem, TimelineWrite } from '#core/inspection/changeTimeline';
+import { canPredateChange } from '#core/inspection/changeTimeline';
+import type { Waiting } from '#core/inspection/findWaiting';
+import { keyText } from '#core/keyspace/keyText';
+import type { ButtonAbout, PlainButton, RefineButton } from '#report/buttons';
+import { unrecordedReason } from '#report/changeWords';
+import { atRevision, firstNames, nameText, numberText } from '#report/messageText';
+import type { ReportAction, ReportFinding, ReportSection, ReportView } from '#report/reportView';
+import type { Level } from '#report/verdict';
 import {
   actionText,
   causeText,
@@ -26,7 +21,7 @@ import {
   roleText,
   routineTexts,
   trafficRiskTexts,
-} from '../../../report/whatChangedTexts';
+} from '#report/whatChangedTexts';
 import { beforeThisSections } from '../../backups/shared/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcTimeText } from '../../timeSpanTexts';

@@ -1,18 +1,13 @@
 /** Lines that the questions of several changes share. */
 
 import * as l10n from '@vscode/l10n';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { DescribedChange } from '../../../core/kubernetes/describeChange';
-import {
-  describeRegistryKey,
-  type EtcdPrefixes,
-  type ObjectClass,
-  registryOfKey,
-} from '../../../core/kubernetes/registryPath';
-import { changeWords } from '../../../report/changeWords';
-import { type ConnectionConfiguration, placeOf } from '../../../report/connectionConfiguration';
-import { namesOf, quoted } from '../../../report/keyInput';
-import { bytesText, nameText, numberText, shortened } from '../../../report/messageText';
+import { keyText } from '#core/keyspace/keyText';
+import type { DescribedChange } from '#core/kubernetes/describeChange';
+import { describeRegistryKey, type EtcdPrefixes, type ObjectClass, registryOfKey } from '#core/kubernetes/registryPath';
+import { changeWords } from '#report/changeWords';
+import { type ConnectionConfiguration, placeOf } from '#report/connectionConfiguration';
+import { namesOf, quoted } from '#report/keyInput';
+import { bytesText, nameText, numberText, shortened } from '#report/messageText';
 import type { QuestionParts } from '../../clusterChange';
 import { mayBeProduction } from '../../protection';
 

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError, throwIfAborted, throwIfUnanswered } from '../../../core/base/errors';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { ShownKeyspace } from '../../../core/writes/concurrentChanges';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import type { KnownConnections } from '../../../report/errors/knownConnections';
+import { EtcdscopeError, throwIfAborted, throwIfUnanswered } from '#core/base/errors';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { ShownKeyspace } from '#core/writes/concurrentChanges';
+import { errorSentence } from '#report/errors/errorSentences';
+import type { KnownConnections } from '#report/errors/knownConnections';
 import type { RunContext } from '../../capability';
 import type { Lines } from '../../clusterChange';
 import type { AtRest } from '../../encryption/shared/atRestValues';

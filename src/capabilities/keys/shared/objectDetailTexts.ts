@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import { durationText, nameText, shortened } from '../../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import { durationText, nameText, shortened } from '#report/messageText';
 import type { ObjectDetails } from './objectDetails';
 
 /** Returns the details as short texts, the most important first: "3d", "Deployment/web". */

@@ -1,18 +1,18 @@
-import { textFromBytes } from '../../../core/base/bytes';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { isReadableAtRest } from '../../../core/kubernetes/atRestLabel';
-import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../core/kubernetes/builtInTables';
-import { isCompressedObject } from '../../../core/kubernetes/compressedStorage';
-import { corruptedObjectAt, isNonKubernetesValue, looksCutOff } from '../../../core/kubernetes/corruptedValue';
-import { decodeValue, decodeValueMetadata } from '../../../core/kubernetes/decodeValue';
-import { FieldSelection } from '../../../core/kubernetes/fieldSelection';
-import { isUndecodable } from '../../../core/kubernetes/fieldTypes';
-import { hideCredentials } from '../../../core/kubernetes/hideCredentials';
-import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
-import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
-import { isSecretText, wholeObject } from '../../../core/kubernetes/shownValue';
-import type { ObjectSummary } from '../../../core/kubernetes/tableLayout';
-import type { ConnectionKey } from '../../../report/connectionConfiguration';
+import { textFromBytes } from '#core/base/bytes';
+import type { KeyValue } from '#core/base/keyValue';
+import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
+import { decodeForTable, findBuiltInTable, summarizeRow } from '#core/kubernetes/builtInTables';
+import { isCompressedObject } from '#core/kubernetes/compressedStorage';
+import { corruptedObjectAt, isNonKubernetesValue, looksCutOff } from '#core/kubernetes/corruptedValue';
+import { decodeValue, decodeValueMetadata } from '#core/kubernetes/decodeValue';
+import { FieldSelection } from '#core/kubernetes/fieldSelection';
+import { isUndecodable } from '#core/kubernetes/fieldTypes';
+import { hideCredentials } from '#core/kubernetes/hideCredentials';
+import { type JsonValue, objectsAt, textAt } from '#core/kubernetes/json';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
+import { isSecretText, wholeObject } from '#core/kubernetes/shownValue';
+import type { ObjectSummary } from '#core/kubernetes/tableLayout';
+import type { ConnectionKey } from '#report/connectionConfiguration';
 import type { AtRestValues, OpenOptions } from '../../encryption/shared/atRestValues';
 
 /** What a short line shows about a key. */

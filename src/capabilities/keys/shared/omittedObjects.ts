@@ -1,7 +1,7 @@
 /** Says which objects of Kubernetes do not return as they were, and why. See `ReturningChanges`. */
 import * as l10n from '@vscode/l10n';
-import { namesOf } from '../../../report/keyInput';
-import { keysText } from '../../../report/messageText';
+import { namesOf } from '#report/keyInput';
+import { keysText } from '#report/messageText';
 
 export function recreatedText(keys: readonly Uint8Array[]): string {
   return l10n.t('Not written, because their controllers create them, such as Pods: {0}.', keysText(keys.length));

@@ -1,18 +1,18 @@
 /** The writes of changes that keep no values in memory, for their hazards. Only the keys of Kubernetes are read. */
 
-import { bytesFromText, concatBytes, startsWithBytes } from '../../../core/base/bytes';
-import { batchesOf } from '../../../core/base/collections';
-import type { KeyValue } from '../../../core/base/keyValue';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
-import { type EtcdPrefixes, registryPrefixes } from '../../../core/kubernetes/registryPath';
-import type { MoveRequest } from '../../../core/writes/changeJournal';
-import { keysPerTransaction } from '../../../core/writes/changePlan';
-import { pagesBelow, readPages } from '../../../core/writes/keyPages';
-import { type CopyRewrite, findRenameObstacle } from '../../../core/writes/moveKeys';
-import type { RestorationPlan } from '../../../core/writes/restoration';
-import type { Rewrite, RewriteRequest } from '../../../core/writes/rewriteValues';
-import { readStates } from '../../../core/writes/usableStates';
+import { bytesFromText, concatBytes, startsWithBytes } from '#core/base/bytes';
+import { batchesOf } from '#core/base/collections';
+import type { KeyValue } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { placeOfStoredKey } from '#core/kubernetes/registryObjects';
+import { type EtcdPrefixes, registryPrefixes } from '#core/kubernetes/registryPath';
+import type { MoveRequest } from '#core/writes/changeJournal';
+import { keysPerTransaction } from '#core/writes/changePlan';
+import { pagesBelow, readPages } from '#core/writes/keyPages';
+import { type CopyRewrite, findRenameObstacle } from '#core/writes/moveKeys';
+import type { RestorationPlan } from '#core/writes/restoration';
+import type { Rewrite, RewriteRequest } from '#core/writes/rewriteValues';
+import { readStates } from '#core/writes/usableStates';
 import type { CheckedWrite } from '../../values/shared/writeHazards';
 import type { UndoableWrite } from './undoableWrite';
 

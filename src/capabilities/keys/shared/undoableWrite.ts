@@ -1,13 +1,13 @@
-import { compareBytes } from '../../../core/base/bytes';
-import { type KeyRange, nextKey } from '../../../core/base/keyRange';
-import type { KeyValue } from '../../../core/base/keyValue';
-import type { AppliedChange } from '../../../core/writes/applyChanges';
-import type { MoveRequest } from '../../../core/writes/changeJournal';
-import type { PlannedChange } from '../../../core/writes/changePlan';
-import type { KnownState } from '../../../core/writes/knownStates';
-import type { MoveReport } from '../../../core/writes/moveKeys';
-import type { RewriteReport, RewriteRequest } from '../../../core/writes/rewriteValues';
-import type { SparedKeys } from '../../../core/writes/sparedKeys';
+import { compareBytes } from '#core/base/bytes';
+import { type KeyRange, nextKey } from '#core/base/keyRange';
+import type { KeyValue } from '#core/base/keyValue';
+import type { AppliedChange } from '#core/writes/applyChanges';
+import type { MoveRequest } from '#core/writes/changeJournal';
+import type { PlannedChange } from '#core/writes/changePlan';
+import type { KnownState } from '#core/writes/knownStates';
+import type { MoveReport } from '#core/writes/moveKeys';
+import type { RewriteReport, RewriteRequest } from '#core/writes/rewriteValues';
+import type { SparedKeys } from '#core/writes/sparedKeys';
 
 /** The maximum number of bytes to keep for Undo. The last 20 writes of a window are kept. */
 export const maxUndoBytes = 8 * 1024 * 1024;

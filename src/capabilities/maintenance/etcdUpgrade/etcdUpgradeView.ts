@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { HealthCheck } from '../../../core/health/healthReport';
-import { assumeSetup } from '../../../core/nodes/distributions';
-import type { EtcdUpgradeReport } from '../../../core/operations/checkEtcdUpgrade';
-import type { PlainButton } from '../../../report/buttons';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { etcdctlCommand } from '../../../report/etcdctlCommand';
-import { counted } from '../../../report/foundObjects';
-import { nameText } from '../../../report/messageText';
-import { describeNodeStep } from '../../../report/nodeStepTexts';
+import { presentItems } from '#core/base/collections';
+import type { HealthCheck } from '#core/health/healthReport';
+import { assumeSetup } from '#core/nodes/distributions';
+import type { EtcdUpgradeReport } from '#core/operations/checkEtcdUpgrade';
+import type { PlainButton } from '#report/buttons';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { etcdctlCommand } from '#report/etcdctlCommand';
+import { counted } from '#report/foundObjects';
+import { nameText } from '#report/messageText';
+import { describeNodeStep } from '#report/nodeStepTexts';
 import {
   againAction,
   exportAction,
@@ -20,9 +20,9 @@ import {
   type ReportSection,
   type ReportStep,
   type ReportView,
-} from '../../../report/reportView';
-import { goodIfSeen } from '../../../report/verdict';
-import { levelRanks } from '../../../report/verdictLevels';
+} from '#report/reportView';
+import { goodIfSeen } from '#report/verdict';
+import { levelRanks } from '#report/verdictLevels';
 import { concernVerdict } from '../../health/checks/concernVerdict';
 import { obstacleFinding } from './obstacleTexts';
 

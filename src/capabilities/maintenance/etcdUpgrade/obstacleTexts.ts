@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { EtcdUpgradeReport, UpgradeObstacle } from '../../../core/operations/checkEtcdUpgrade';
-import type { RefusedFlag } from '../../../core/operations/etcdFlags';
-import { counted } from '../../../report/foundObjects';
-import { nameText } from '../../../report/messageText';
-import { type Prose, paragraph, prose, type ReportFinding } from '../../../report/reportView';
-import type { Level } from '../../../report/verdict';
+import { presentItems } from '#core/base/collections';
+import type { EtcdUpgradeReport, UpgradeObstacle } from '#core/operations/checkEtcdUpgrade';
+import type { RefusedFlag } from '#core/operations/etcdFlags';
+import { counted } from '#report/foundObjects';
+import { nameText } from '#report/messageText';
+import { type Prose, paragraph, prose, type ReportFinding } from '#report/reportView';
+import type { Level } from '#report/verdict';
 
 interface Texts {
   readonly level: Level;

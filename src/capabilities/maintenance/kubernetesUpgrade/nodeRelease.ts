@@ -1,9 +1,9 @@
-import { bytesFromText } from '../../../core/base/bytes';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readRangesInBatches } from '../../../core/keyspace/limitedReader';
-import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { textAt } from '../../../core/kubernetes/json';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { readRangesInBatches } from '#core/keyspace/limitedReader';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { textAt } from '#core/kubernetes/json';
 
 /**
  * Returns the Kubernetes release of a cluster, such as `1.36`, as its first node reports it. The API server may already

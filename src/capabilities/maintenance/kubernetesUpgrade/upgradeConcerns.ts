@@ -1,6 +1,6 @@
 /** Which objects a check before an upgrade is concerned about, in the order of its findings. */
-import type { CustomResourceVersions, StoredVersion, StoredVersions } from '../../../core/inspection/storedVersions';
-import { type FoundObjects, maxNamed } from '../../../report/foundObjects';
+import type { CustomResourceVersions, StoredVersion, StoredVersions } from '#core/inspection/storedVersions';
+import { type FoundObjects, maxNamed } from '#report/foundObjects';
 
 /** What a check of stored API versions found, and about which cluster or file. */
 export interface UpgradeCheck {

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import { batchesOf, presentItems } from '../../../core/base/collections';
-import { usesPowerShell, withBinaryPipes } from '../../../core/base/localShell';
-import { shellWord } from '../../../core/base/shellQuoting';
-import type { CustomResourceVersions } from '../../../core/inspection/storedVersions';
-import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
-import { isResourceName } from '../../../core/kubernetes/registryObjects';
-import { compressedObjectsText } from '../../../report/compressedTexts';
-import { counted, type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
-import { shownKey } from '../../../report/keyInput';
-import { andMore, numberText } from '../../../report/messageText';
-import { type Prose, paragraph, type ReportFinding } from '../../../report/reportView';
-import { rewriteCommands } from '../../../report/rewriteCommands';
+import { batchesOf, presentItems } from '#core/base/collections';
+import { usesPowerShell, withBinaryPipes } from '#core/base/localShell';
+import { shellWord } from '#core/base/shellQuoting';
+import type { CustomResourceVersions } from '#core/inspection/storedVersions';
+import { objectCommands } from '#core/kubernetes/kubectlCommands';
+import { isResourceName } from '#core/kubernetes/registryObjects';
+import { compressedObjectsText } from '#report/compressedTexts';
+import { counted, type FoundObjects, keyItems, maxNamed } from '#report/foundObjects';
+import { shownKey } from '#report/keyInput';
+import { andMore, numberText } from '#report/messageText';
+import { type Prose, paragraph, type ReportFinding } from '#report/reportView';
+import { rewriteCommands } from '#report/rewriteCommands';
 import { type Removed, together, type UpgradeCheck, type VersionGroup } from './upgradeConcerns';
 
 type Finding = Omit<ReportFinding, 'action'>;

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { StoredResource } from '../../../core/inspection/storedVersions';
-import { buildTable } from '../../../report/buildTable';
-import { about } from '../../../report/buttons';
+import { presentItems } from '#core/base/collections';
+import type { StoredResource } from '#core/inspection/storedVersions';
+import { buildTable } from '#report/buildTable';
+import { about } from '#report/buttons';
 import {
   counted,
   type FoundObjects,
@@ -10,8 +10,8 @@ import {
   notCurrentText,
   type ObjectsButton,
   otherRegistriesText,
-} from '../../../report/foundObjects';
-import { keysText, numberText, textLanguage } from '../../../report/messageText';
+} from '#report/foundObjects';
+import { keysText, numberText, textLanguage } from '#report/messageText';
 import {
   againAction,
   exportAction,
@@ -19,9 +19,9 @@ import {
   type ReportFinding,
   type ReportSection,
   type ReportView,
-} from '../../../report/reportView';
-import { dateTimeText } from '../../../report/timeText';
-import { goodIfSeen } from '../../../report/verdict';
+} from '#report/reportView';
+import { dateTimeText } from '#report/timeText';
+import { goodIfSeen } from '#report/verdict';
 import { groupsOf, type Parts, partsOf, together, type UpgradeCheck } from './upgradeConcerns';
 import {
   outdatedFinding,

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { equalBytes } from '../../../core/base/bytes';
-import { presentItems } from '../../../core/base/collections';
-import type { Leftover, LeftoverReason, TerminatingNamespace } from '../../../core/inspection/leftoverReport';
-import { hideCredentials } from '../../../core/kubernetes/hideCredentials';
+import { equalBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import type { Leftover, LeftoverReason, TerminatingNamespace } from '#core/inspection/leftoverReport';
+import { hideCredentials } from '#core/kubernetes/hideCredentials';
 import {
   clearStatusCommand,
   finalizeCommand,
@@ -10,15 +10,15 @@ import {
   listCommand,
   namedByKubectl,
   objectCommands,
-} from '../../../core/kubernetes/kubectlCommands';
-import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
-import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
-import { atLimitAdvice, counted, keyItems } from '../../../report/foundObjects';
-import { namesOf } from '../../../report/keyInput';
-import { nameText, numberText, quotedText } from '../../../report/messageText';
-import { type Prose, paragraph, type ReportFinding } from '../../../report/reportView';
-import { unavailableApiAdvice, unavailableApiText } from '../../../report/unavailableApiText';
-import type { Level } from '../../../report/verdict';
+} from '#core/kubernetes/kubectlCommands';
+import { describeStoredKey } from '#core/kubernetes/registryObjects';
+import { type EtcdPrefixes, resourceNameOf } from '#core/kubernetes/registryPath';
+import { atLimitAdvice, counted, keyItems } from '#report/foundObjects';
+import { namesOf } from '#report/keyInput';
+import { nameText, numberText, quotedText } from '#report/messageText';
+import { type Prose, paragraph, type ReportFinding } from '#report/reportView';
+import { unavailableApiAdvice, unavailableApiText } from '#report/unavailableApiText';
+import type { Level } from '#report/verdict';
 import { undecryptableAdvice, undecryptableText } from '../../values/undecryptable';
 
 type Finding = Omit<ReportFinding, 'action'>;

@@ -1,14 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type {
-  Leftover,
-  LeftoverReason,
-  LeftoverReport,
-  TerminatingNamespace,
-} from '../../../core/inspection/leftoverReport';
-import { isResourceName } from '../../../core/kubernetes/registryObjects';
-import { about, type PlainButton } from '../../../report/buttons';
-import { compressedObjectsText } from '../../../report/compressedTexts';
+import { presentItems } from '#core/base/collections';
+import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from '#core/inspection/leftoverReport';
+import { isResourceName } from '#core/kubernetes/registryObjects';
+import { about, type PlainButton } from '#report/buttons';
+import { compressedObjectsText } from '#report/compressedTexts';
 import {
   counted,
   gapText,
@@ -16,11 +11,11 @@ import {
   type ObjectsButton,
   otherRegistriesText,
   undecodableText,
-} from '../../../report/foundObjects';
-import { keysText, numberText, textLanguage } from '../../../report/messageText';
-import { againAction, exportAction, type ReportAction, type ReportView } from '../../../report/reportView';
-import { dateTimeText } from '../../../report/timeText';
-import { goodIfSeen, type NotGoodVerdict } from '../../../report/verdict';
+} from '#report/foundObjects';
+import { keysText, numberText, textLanguage } from '#report/messageText';
+import { againAction, exportAction, type ReportAction, type ReportView } from '#report/reportView';
+import { dateTimeText } from '#report/timeText';
+import { goodIfSeen, type NotGoodVerdict } from '#report/verdict';
 import { undecryptableText } from '../../values/undecryptable';
 import { leftoverFinding, levelOf, terminatingFinding } from './leftoverFindings';
 

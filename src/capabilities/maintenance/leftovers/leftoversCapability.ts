@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { findRegistries } from '../../../core/health/findRegistries';
-import { keyText } from '../../../core/keyspace/keyText';
-import { compressedObjectsText } from '../../../report/compressedTexts';
-import { csvFromRows } from '../../../report/writers/dataFormats';
+import { findRegistries } from '#core/health/findRegistries';
+import { keyText } from '#core/keyspace/keyText';
+import { compressedObjectsText } from '#report/compressedTexts';
+import { csvFromRows } from '#report/writers/dataFormats';
 import { type Capability, inputOf, jsonFormat, readOptions } from '../../capability';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';

@@ -1,15 +1,15 @@
 /** Turns a plan of `core/operations` into a `LongChange`. */
 
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdStore } from '../../../core/etcd/etcdStore';
-import type { Plan } from '../../../core/operations/plan';
-import { interruptedRun } from '../../../core/operations/planJournal';
-import type { PlanReport, StepReport } from '../../../core/operations/runPlan';
-import { runPlan } from '../../../core/operations/runPlan';
-import type { Button } from '../../../report/buttons';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import { shortened } from '../../../report/messageText';
+import { EtcdscopeError } from '#core/base/errors';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import type { Plan } from '#core/operations/plan';
+import { interruptedRun } from '#core/operations/planJournal';
+import type { PlanReport, StepReport } from '#core/operations/runPlan';
+import { runPlan } from '#core/operations/runPlan';
+import type { Button } from '#report/buttons';
+import { errorSentence } from '#report/errors/errorSentences';
+import { shortened } from '#report/messageText';
 import type { Capability } from '../../capability';
 import { type ChangeControl, changeReport } from '../../clusterChange';
 import {

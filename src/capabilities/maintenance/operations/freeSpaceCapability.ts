@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { ShapeType } from '../../../core/base/shape';
-import { collectFacts } from '../../../core/health/collectFacts';
-import { type FreeSpacePlan, planFreeSpace } from '../../../core/operations/planFreeSpace';
+import { presentItems } from '#core/base/collections';
+import type { ShapeType } from '#core/base/shape';
+import { collectFacts } from '#core/health/collectFacts';
+import { type FreeSpacePlan, planFreeSpace } from '#core/operations/planFreeSpace';
 import { field, inputOf } from '../../capability';
 import type { ClusterSource } from '../../source';
 import { changeOfPlan, type OperationTexts, type PlanChange, planCapability } from './changeOfPlan';

@@ -1,24 +1,18 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import { smallestQuota } from '../../../core/health/memberSpace';
-import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
-import type { FreeSpacePlan, PlanObstacle, SpaceForecast } from '../../../core/operations/planFreeSpace';
-import type { PlanReport, StepReport } from '../../../core/operations/runPlan';
-import { buildTable } from '../../../report/buildTable';
-import type { PlainButton } from '../../../report/buttons';
-import { sharedEndpointText } from '../../../report/intermediaryText';
-import { bytesText, millisecondsText, textLanguage } from '../../../report/messageText';
-import { nameCommand } from '../../../report/nameCommand';
-import { shareText } from '../../../report/quantityText';
-import { ownNodesAdvice } from '../../../report/quorumText';
-import {
-  prose,
-  type ReportAction,
-  type ReportBar,
-  type ReportSection,
-  type ReportView,
-} from '../../../report/reportView';
-import { goodIfSeen } from '../../../report/verdict';
+import { presentItems } from '#core/base/collections';
+import { smallestQuota } from '#core/health/memberSpace';
+import { maxQuotaUse, roomyQuotaUse } from '#core/operations/plan';
+import type { FreeSpacePlan, PlanObstacle, SpaceForecast } from '#core/operations/planFreeSpace';
+import type { PlanReport, StepReport } from '#core/operations/runPlan';
+import { buildTable } from '#report/buildTable';
+import type { PlainButton } from '#report/buttons';
+import { sharedEndpointText } from '#report/intermediaryText';
+import { bytesText, millisecondsText, textLanguage } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
+import { shareText } from '#report/quantityText';
+import { ownNodesAdvice } from '#report/quorumText';
+import { prose, type ReportAction, type ReportBar, type ReportSection, type ReportView } from '#report/reportView';
+import { goodIfSeen } from '#report/verdict';
 import { concernVerdict } from '../../health/checks/concernVerdict';
 import type { ChangeButton, ChangeView } from '../../longChange';
 import { startAbsentText } from './memberTexts';

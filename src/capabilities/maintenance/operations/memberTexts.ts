@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { MemberChange } from '../../../core/operations/plan';
-import type { MemberObstacle, MemberPlan } from '../../../core/operations/planMembers';
-import { sharedEndpointText } from '../../../report/intermediaryText';
-import { firstNames, nameText } from '../../../report/messageText';
-import { ownNodesAdvice } from '../../../report/quorumText';
+import type { MemberChange } from '#core/operations/plan';
+import type { MemberObstacle, MemberPlan } from '#core/operations/planMembers';
+import { sharedEndpointText } from '#report/intermediaryText';
+import { firstNames, nameText } from '#report/messageText';
+import { ownNodesAdvice } from '#report/quorumText';
 import { memberName } from './stepTexts';
 
 /** Returns what the change is called in titles and on buttons. */

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { Plan } from '../../../core/operations/plan';
-import type { JournalEntry } from '../../../core/operations/planJournal';
-import type { PlanReport, StepReport } from '../../../core/operations/runPlan';
-import type { Button } from '../../../report/buttons';
-import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
-import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
-import { dateTimeText } from '../../../report/timeText';
+import { presentItems } from '#core/base/collections';
+import type { Plan } from '#core/operations/plan';
+import type { JournalEntry } from '#core/operations/planJournal';
+import type { PlanReport, StepReport } from '#core/operations/runPlan';
+import type { Button } from '#report/buttons';
+import { numberText, numberTexts, textLanguage } from '#report/messageText';
+import type { ReportAction, ReportSection, ReportView } from '#report/reportView';
+import { dateTimeText } from '#report/timeText';
 import type { ChangeButton, ChangeView } from '../../longChange';
 import { stepView } from './stepTexts';
 

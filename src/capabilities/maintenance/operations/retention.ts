@@ -1,8 +1,8 @@
 /** How much history a compaction keeps. */
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import { oldestRevision } from '../../../core/keyspace/oldestRevision';
+import { EtcdscopeError } from '#core/base/errors';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { oldestRevision } from '#core/keyspace/oldestRevision';
 import { field } from '../../capability';
 import { revisionAtTime } from '../../revisionTimes';
 

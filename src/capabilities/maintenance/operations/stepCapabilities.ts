@@ -1,18 +1,18 @@
 /** Single steps of the guided operations, with the same checks before and after each step. */
 
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import { collectMembers } from '../../../core/health/collectMembers';
-import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { memberSpaceOf } from '../../../core/health/memberSpace';
-import { judgeClusterCondition } from '../../../core/health/quorum';
-import { checkPlan } from '../../../core/operations/awaitCluster';
-import type { Plan, PlanStep } from '../../../core/operations/plan';
-import { requireOwnEndpoints } from '../../../core/operations/planConditions';
-import { defragmentations, dispensableMembers, maintenancePlanOf } from '../../../core/operations/planFreeSpace';
-import type { PlanReport } from '../../../core/operations/runPlan';
-import { goodIfSeen } from '../../../report/verdict';
+import { EtcdscopeError } from '#core/base/errors';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { collectMembers } from '#core/health/collectMembers';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import { memberSpaceOf } from '#core/health/memberSpace';
+import { judgeClusterCondition } from '#core/health/quorum';
+import { checkPlan } from '#core/operations/awaitCluster';
+import type { Plan, PlanStep } from '#core/operations/plan';
+import { requireOwnEndpoints } from '#core/operations/planConditions';
+import { defragmentations, dispensableMembers, maintenancePlanOf } from '#core/operations/planFreeSpace';
+import type { PlanReport } from '#core/operations/runPlan';
+import { goodIfSeen } from '#report/verdict';
 import { argument, field, inputOf } from '../../capability';
 import { memberNamed } from '../../memberFacts';
 import type { ClusterSource } from '../../source';

@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { Plan, PlanStep } from '../../../core/operations/plan';
-import type { FreeSpacePlan } from '../../../core/operations/planFreeSpace';
-import type { StepReport } from '../../../core/operations/runPlan';
-import { surpriseText } from '../../../report/errors/texts/operationTexts';
-import { namespaceWarning } from '../../../report/intermediaryText';
-import { bytesText, millisecondsText, nameText, numberText } from '../../../report/messageText';
-import { nameCommand } from '../../../report/nameCommand';
-import type { ReportStep } from '../../../report/reportView';
+import { presentItems } from '#core/base/collections';
+import type { Plan, PlanStep } from '#core/operations/plan';
+import type { FreeSpacePlan } from '#core/operations/planFreeSpace';
+import type { StepReport } from '#core/operations/runPlan';
+import { surpriseText } from '#report/errors/texts/operationTexts';
+import { namespaceWarning } from '#report/intermediaryText';
+import { bytesText, millisecondsText, nameText, numberText } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
+import type { ReportStep } from '#report/reportView';
 
 /** A plan, with what only some plans know about their steps. */
 export type DescribedPlan = Plan & Partial<Pick<FreeSpacePlan, 'space' | 'keptHistory'>>;

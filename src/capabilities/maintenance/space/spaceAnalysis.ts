@@ -1,6 +1,6 @@
-import type { HealthCheck } from '../../../core/health/healthReport';
-import type { SpaceReport } from '../../../core/inspection/measureSpace';
-import type { SpaceTotals } from '../../../core/inspection/spaceTotals';
+import type { HealthCheck } from '#core/health/healthReport';
+import type { SpaceReport } from '#core/inspection/measureSpace';
+import type { SpaceTotals } from '#core/inspection/spaceTotals';
 
 /** The space of a database file, as the member with the least space left reports it. Bytes. */
 export interface DatabaseSpace {

@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { SpaceReport } from '../../../core/inspection/measureSpace';
-import { emptyTotals, type PrefixTotals, type SpaceTotals } from '../../../core/inspection/spaceTotals';
-import { keyText } from '../../../core/keyspace/keyText';
-import { buildTable } from '../../../report/buildTable';
-import { shownKey } from '../../../report/keyInput';
-import { nameText, numberText, textLanguage } from '../../../report/messageText';
-import { quantityText } from '../../../report/quantityText';
-import type { Prose, ReportSection } from '../../../report/reportView';
+import { presentItems } from '#core/base/collections';
+import type { SpaceReport } from '#core/inspection/measureSpace';
+import { emptyTotals, type PrefixTotals, type SpaceTotals } from '#core/inspection/spaceTotals';
+import { keyText } from '#core/keyspace/keyText';
+import { buildTable } from '#report/buildTable';
+import { shownKey } from '#report/keyInput';
+import { nameText, numberText, textLanguage } from '#report/messageText';
+import { quantityText } from '#report/quantityText';
+import type { Prose, ReportSection } from '#report/reportView';
 import { type EarlierAnalysis, minInterval, type SpaceAnalysis } from './spaceAnalysis';
 
 const maxRows = 20;

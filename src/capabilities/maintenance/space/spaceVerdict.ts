@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import type { SpaceArea } from '../../../core/inspection/spaceTotals';
-import { roomyQuotaUse } from '../../../core/operations/plan';
-import { shownKey } from '../../../report/keyInput';
-import { bytesText, durationText, nameText, numberText, textLanguage } from '../../../report/messageText';
-import { shareText } from '../../../report/quantityText';
-import type { ReportView } from '../../../report/reportView';
-import { withoutPeriod } from '../../../report/sentences';
-import { goodIfSeen, unconfirmed } from '../../../report/verdict';
+import type { SpaceArea } from '#core/inspection/spaceTotals';
+import { roomyQuotaUse } from '#core/operations/plan';
+import { shownKey } from '#report/keyInput';
+import { bytesText, durationText, nameText, numberText, textLanguage } from '#report/messageText';
+import { shareText } from '#report/quantityText';
+import type { ReportView } from '#report/reportView';
+import { withoutPeriod } from '#report/sentences';
+import { goodIfSeen, unconfirmed } from '#report/verdict';
 import { concernVerdict } from '../../health/checks/concernVerdict';
 import { type SpaceAnalysis, timeLeft } from './spaceAnalysis';
 

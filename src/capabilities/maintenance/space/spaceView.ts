@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { RankedKey, SpaceCause, SpaceReport } from '../../../core/inspection/measureSpace';
-import type { SpaceArea, SpaceTotals } from '../../../core/inspection/spaceTotals';
-import { keyText } from '../../../core/keyspace/keyText';
-import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
-import { buildTable } from '../../../report/buildTable';
-import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
-import { counted, gapText } from '../../../report/foundObjects';
-import { shownKey } from '../../../report/keyInput';
-import { bytesText, keysText, nameText, numberText, textLanguage } from '../../../report/messageText';
-import { quantityText, shareText } from '../../../report/quantityText';
+import { presentItems } from '#core/base/collections';
+import type { RankedKey, SpaceCause, SpaceReport } from '#core/inspection/measureSpace';
+import type { SpaceArea, SpaceTotals } from '#core/inspection/spaceTotals';
+import { keyText } from '#core/keyspace/keyText';
+import { type EtcdPrefixes, registryDirectoryName } from '#core/kubernetes/registryPath';
+import { buildTable } from '#report/buildTable';
+import { about, type ButtonAbout, type PlainButton } from '#report/buttons';
+import { counted, gapText } from '#report/foundObjects';
+import { shownKey } from '#report/keyInput';
+import { bytesText, keysText, nameText, numberText, textLanguage } from '#report/messageText';
+import { quantityText, shareText } from '#report/quantityText';
 import {
   againAction,
   exportAction,
@@ -19,7 +19,7 @@ import {
   type ReportSection,
   type ReportTable,
   type ReportView,
-} from '../../../report/reportView';
+} from '#report/reportView';
 import type { SpaceAnalysis } from './spaceAnalysis';
 import { changesSection, grownPrefixes } from './spaceChanges';
 import { spaceVerdict } from './spaceVerdict';

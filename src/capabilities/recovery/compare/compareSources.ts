@@ -1,24 +1,24 @@
 /** Compares two sources. `diff` and `restore` both list what these functions find. */
 
-import { equalBytes } from '../../../core/base/bytes';
-import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { CallOptions } from '../../../core/base/keyValue';
-import { type CompareProgress, compareKeyspaces, type KeyDifference } from '../../../core/keyspace/compareKeyspaces';
-import { isIncompleteAt, type KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { limitedReader } from '../../../core/keyspace/limitedReader';
+import { equalBytes } from '#core/base/bytes';
+import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions } from '#core/base/keyValue';
+import { type CompareProgress, compareKeyspaces, type KeyDifference } from '#core/keyspace/compareKeyspaces';
+import { isIncompleteAt, type KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { limitedReader } from '#core/keyspace/limitedReader';
 import {
   mappedKey,
   mappedReader,
   mappedSpans,
   type PrefixMapping,
   reversedMapping,
-} from '../../../core/keyspace/prefixMapping';
-import { commonParts } from '../../../core/keyspace/readableKeyspace';
-import type { Span } from '../../../core/keyspace/spans';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { sameExceptUids } from '../../../core/writes/sameExceptUids';
-import type { ValueCodec } from '../../../core/writes/valueCodec';
+} from '#core/keyspace/prefixMapping';
+import { commonParts } from '#core/keyspace/readableKeyspace';
+import type { Span } from '#core/keyspace/spans';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { sameExceptUids } from '#core/writes/sameExceptUids';
+import type { ValueCodec } from '#core/writes/valueCodec';
 import type { RunContext } from '../../capability';
 import { prefixesOfSources } from '../../knownRegistries';
 import { areSameClusters } from '../../sameCluster';

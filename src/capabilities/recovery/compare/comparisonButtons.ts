@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { DifferenceKind } from '../../../core/keyspace/compareKeyspaces';
-import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
-import { about, type ButtonAbout } from '../../../report/buttons';
-import { quoted } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
+import type { DifferenceKind } from '#core/keyspace/compareKeyspaces';
+import { namespaceOfKey } from '#core/kubernetes/registryObjects';
+import { about, type ButtonAbout } from '#report/buttons';
+import { quoted } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import { isObjectKey } from '../../values/shared/documentFormat';
 import type { Comparison } from './comparison';
 import { hasTwoPrefixes, type Side } from './comparisonRequest';

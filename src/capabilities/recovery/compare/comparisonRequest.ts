@@ -1,8 +1,8 @@
-import { equalBytes, startsWithBytes } from '../../../core/base/bytes';
-import type { HeldStates } from '../../../core/keyspace/heldStates';
-import { mappedKey, type PrefixMapping, reversedMapping } from '../../../core/keyspace/prefixMapping';
-import { isInNamespace, type StoredNamespace } from '../../../core/kubernetes/registryObjects';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { equalBytes, startsWithBytes } from '#core/base/bytes';
+import type { HeldStates } from '#core/keyspace/heldStates';
+import { mappedKey, type PrefixMapping, reversedMapping } from '#core/keyspace/prefixMapping';
+import { isInNamespace, type StoredNamespace } from '#core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 
 /** One side of a comparison. */
 export interface ComparedConnection {

@@ -1,8 +1,8 @@
-import { type BatchLimits, batchesOf } from '../../../core/base/collections';
-import { yieldIfDue } from '../../../core/base/eventLoop';
-import type { DescribedChange } from '../../../core/kubernetes/describeChange';
-import { keysPerTransaction } from '../../../core/writes/changePlan';
-import { readStates } from '../../../core/writes/usableStates';
+import { type BatchLimits, batchesOf } from '#core/base/collections';
+import { yieldIfDue } from '#core/base/eventLoop';
+import type { DescribedChange } from '#core/kubernetes/describeChange';
+import { keysPerTransaction } from '#core/writes/changePlan';
+import { readStates } from '#core/writes/usableStates';
 import type { RunContext } from '../../capability';
 import { describeWrite } from '../../describeWrite';
 import type { Source } from '../../source';

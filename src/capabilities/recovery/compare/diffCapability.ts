@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { ShapeType } from '../../../core/base/shape';
-import { countKeys } from '../../../core/keyspace/countKeys';
-import { keyText } from '../../../core/keyspace/keyText';
-import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
-import { prefixFromInput } from '../../../report/keyInput';
+import { EtcdscopeError } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import type { ShapeType } from '#core/base/shape';
+import { countKeys } from '#core/keyspace/countKeys';
+import { keyText } from '#core/keyspace/keyText';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { prefixFromInput } from '#report/keyInput';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
 import { gapSentence } from '../../completeness';
 import { atField, isNamed, namedKey, revisionOfKey } from '../../keyContent';

@@ -1,7 +1,7 @@
-import { compareBytes, textFromBytes } from '../../../core/base/bytes';
-import type { KeyDifference, KeyNumbers } from '../../../core/keyspace/compareKeyspaces';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { FoundUser } from '../../../core/kubernetes/auditLog';
+import { compareBytes, textFromBytes } from '#core/base/bytes';
+import type { KeyDifference, KeyNumbers } from '#core/keyspace/compareKeyspaces';
+import { keyText } from '#core/keyspace/keyText';
+import type { FoundUser } from '#core/kubernetes/auditLog';
 
 /** A difference, and the revisions at which the two sides were read. */
 export interface ListedDifference extends KeyDifference {

@@ -1,13 +1,13 @@
 /** Filters, counts and groups the differences of a comparison. Nothing here reads a source. */
 
-import { compareBytes, emptyBytes } from '../../../core/base/bytes';
-import { getOrCreate, groupBy } from '../../../core/base/collections';
-import type { DifferenceKind } from '../../../core/keyspace/compareKeyspaces';
-import { delimitersFrom, nextDelimiter } from '../../../core/keyspace/delimiters';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { DescribedChange } from '../../../core/kubernetes/describeChange';
-import { isShortLived } from '../../../core/kubernetes/registryObjects';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { compareBytes, emptyBytes } from '#core/base/bytes';
+import { getOrCreate, groupBy } from '#core/base/collections';
+import type { DifferenceKind } from '#core/keyspace/compareKeyspaces';
+import { delimitersFrom, nextDelimiter } from '#core/keyspace/delimiters';
+import { keyText } from '#core/keyspace/keyText';
+import type { DescribedChange } from '#core/kubernetes/describeChange';
+import { isShortLived } from '#core/kubernetes/registryObjects';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { defaultLimit, type Listed } from '../../listed';
 import type { Comparison } from './comparison';
 import type { ListedDifference } from './differenceList';

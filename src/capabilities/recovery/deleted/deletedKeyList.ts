@@ -1,8 +1,8 @@
 /** The deleted keys as data for scripts. docs/recovery.md describes the fields. */
 
-import type { CallOptions } from '../../../core/base/keyValue';
-import type { TimeSpan } from '../../../core/keyspace/revisionClock';
-import type { FoundUser } from '../../../core/kubernetes/auditLog';
+import type { CallOptions } from '#core/base/keyValue';
+import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { FoundUser } from '#core/kubernetes/auditLog';
 import { filesOf } from '../../backups/shared/earlierMoment';
 import { collectPage, type Listed } from '../../listed';
 import { timeOfRevision } from '../../revisionTimes';

@@ -1,11 +1,11 @@
 /** The headline of Deleted. Its level is never `good`, because no source shows that it has every deletion. */
 
 import * as l10n from '@vscode/l10n';
-import { keyText } from '../../../core/keyspace/keyText';
-import { counted } from '../../../report/foundObjects';
-import { shortenedKey } from '../../../report/keyInput';
-import { keysText, numberText, shortened } from '../../../report/messageText';
-import type { Verdict } from '../../../report/verdict';
+import { keyText } from '#core/keyspace/keyText';
+import { counted } from '#report/foundObjects';
+import { shortenedKey } from '#report/keyInput';
+import { keysText, numberText, shortened } from '#report/messageText';
+import type { Verdict } from '#report/verdict';
 import { utcTimeText } from '../../timeSpanTexts';
 import type { LinkedDeletion } from './deletionGroups';
 import type { SearchedSource } from './locateDeleted';

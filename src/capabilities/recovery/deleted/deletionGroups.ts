@@ -1,22 +1,22 @@
 /** Groups deleted keys by their cause, so that a namespace is one row and not two hundred. */
 
 import * as l10n from '@vscode/l10n';
-import { compareBytes, emptyBytes } from '../../../core/base/bytes';
-import { groupBy } from '../../../core/base/collections';
-import type { CallOptions } from '../../../core/base/keyValue';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import { kindOfKey } from '../../../core/kubernetes/objectKinds';
-import { replaceOpaque } from '../../../core/kubernetes/opaqueText';
-import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { isSecretPath } from '../../../core/kubernetes/secretNames';
-import { type ObjectLinks, readObjectLinks, whatItDependsOn } from '../../../core/writes/objectLinks';
-import { publishedNames } from '../../../core/writes/returningObject';
-import { usableStates } from '../../../core/writes/usableStates';
-import { shownKey } from '../../../report/keyInput';
-import { keysText, numberText } from '../../../report/messageText';
-import { objectText } from '../../../report/whatChangedTexts';
+import { compareBytes, emptyBytes } from '#core/base/bytes';
+import { groupBy } from '#core/base/collections';
+import type { CallOptions } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import { kindOfKey } from '#core/kubernetes/objectKinds';
+import { replaceOpaque } from '#core/kubernetes/opaqueText';
+import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '#core/kubernetes/registryObjects';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { isSecretPath } from '#core/kubernetes/secretNames';
+import { type ObjectLinks, readObjectLinks, whatItDependsOn } from '#core/writes/objectLinks';
+import { publishedNames } from '#core/writes/returningObject';
+import { usableStates } from '#core/writes/usableStates';
+import { shownKey } from '#report/keyInput';
+import { keysText, numberText } from '#report/messageText';
+import { objectText } from '#report/whatChangedTexts';
 import { isInternal } from '../restore/classifyDifferences';
 import type { FoundDeletion } from './findDeleted';
 

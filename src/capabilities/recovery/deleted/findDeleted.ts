@@ -1,14 +1,14 @@
 /** The search for deleted keys. `deleted` and `restore` both list what it finds. */
 
-import { throwUnless } from '../../../core/base/errors';
-import type { CallOptions } from '../../../core/base/keyValue';
-import type { CompareProgress } from '../../../core/keyspace/compareKeyspaces';
-import { type DeletedKey, type Deletion, deletedKeys, keysDeletedLater } from '../../../core/keyspace/deletedKeys';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { limitedReader } from '../../../core/keyspace/limitedReader';
-import { isReadable } from '../../../core/keyspace/readableKeyspace';
-import { readKeyAtRevision } from '../../../core/keyspace/readKey';
-import { isShortLived } from '../../../core/kubernetes/registryObjects';
+import { throwUnless } from '#core/base/errors';
+import type { CallOptions } from '#core/base/keyValue';
+import type { CompareProgress } from '#core/keyspace/compareKeyspaces';
+import { type DeletedKey, type Deletion, deletedKeys, keysDeletedLater } from '#core/keyspace/deletedKeys';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { limitedReader } from '#core/keyspace/limitedReader';
+import { isReadable } from '#core/keyspace/readableKeyspace';
+import { readKeyAtRevision } from '#core/keyspace/readKey';
+import { isShortLived } from '#core/kubernetes/registryObjects';
 import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';
 import { readableOnBoth } from '../compare/compareSources';

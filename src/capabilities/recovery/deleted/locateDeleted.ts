@@ -1,12 +1,12 @@
 /** Finds out which deleted keys one source still has, and how far it can be trusted. */
 
 import * as l10n from '@vscode/l10n';
-import type { CompareProgress } from '../../../core/keyspace/compareKeyspaces';
-import type { HeldStates } from '../../../core/keyspace/heldStates';
-import { isIncompleteAt } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import { withCurrentStates } from '../../../core/writes/changePlan';
-import { numberText } from '../../../report/messageText';
+import type { CompareProgress } from '#core/keyspace/compareKeyspaces';
+import type { HeldStates } from '#core/keyspace/heldStates';
+import { isIncompleteAt } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import { withCurrentStates } from '#core/writes/changePlan';
+import { numberText } from '#report/messageText';
 import { gapSentence } from '../../completeness';
 import { type AuditContext, usersOf } from '../../history/auditUsers';
 import { timeOfRevision } from '../../revisionTimes';

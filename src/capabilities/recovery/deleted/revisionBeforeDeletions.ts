@@ -1,12 +1,12 @@
-import { batchesOf } from '../../../core/base/collections';
-import type { CallOptions } from '../../../core/base/keyValue';
-import type { DeletedKey } from '../../../core/keyspace/deletedKeys';
-import { keyText } from '../../../core/keyspace/keyText';
-import { readKeyAtRevision } from '../../../core/keyspace/readKey';
-import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
-import { keysPerTransaction } from '../../../core/writes/changePlan';
-import { whatItDependsOn } from '../../../core/writes/objectLinks';
-import { beforeDeletion } from '../../../core/writes/usableStates';
+import { batchesOf } from '#core/base/collections';
+import type { CallOptions } from '#core/base/keyValue';
+import type { DeletedKey } from '#core/keyspace/deletedKeys';
+import { keyText } from '#core/keyspace/keyText';
+import { readKeyAtRevision } from '#core/keyspace/readKey';
+import { placeOfStoredKey } from '#core/kubernetes/registryObjects';
+import { keysPerTransaction } from '#core/writes/changePlan';
+import { whatItDependsOn } from '#core/writes/objectLinks';
+import { beforeDeletion } from '#core/writes/usableStates';
 import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';
 

@@ -1,11 +1,11 @@
 /** Searches a source and further files for deleted keys. */
 
-import { throwIfAborted } from '../../../core/base/errors';
-import type { HeldStates } from '../../../core/keyspace/heldStates';
-import type { TimeSpan } from '../../../core/keyspace/revisionClock';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { plainSentence } from '../../../report/errors/plainSentence';
-import { nameText } from '../../../report/messageText';
+import { throwIfAborted } from '#core/base/errors';
+import type { HeldStates } from '#core/keyspace/heldStates';
+import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { plainSentence } from '#report/errors/plainSentence';
+import { nameText } from '#report/messageText';
 import type { Source } from '../../source';
 import { type SourceFacts, sourceFacts } from '../../sourceFacts';
 import { type LocateOptions, locateDeleted, type SearchedSource } from './locateDeleted';

@@ -1,14 +1,14 @@
 /** Turns what a search has found into rows. It searches no history, so it also works while the cluster is down. */
 
-import { startsWithBytes } from '../../../core/base/bytes';
-import { groupBy } from '../../../core/base/collections';
-import type { CallOptions } from '../../../core/base/keyValue';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { TimeSpan } from '../../../core/keyspace/revisionClock';
-import { searchKeys } from '../../../core/keyspace/searchKeys';
-import { isShortLived } from '../../../core/kubernetes/registryObjects';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { startsWithBytes } from '#core/base/bytes';
+import { groupBy } from '#core/base/collections';
+import type { CallOptions } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import type { TimeSpan } from '#core/keyspace/revisionClock';
+import { searchKeys } from '#core/keyspace/searchKeys';
+import { isShortLived } from '#core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { collectPage, type Listed } from '../../listed';
 import { timeOfRevision } from '../../revisionTimes';
 import { keyQuery } from '../../search/shared/keyQuery';

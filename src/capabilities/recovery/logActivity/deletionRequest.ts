@@ -1,7 +1,7 @@
-import type { CallOptions } from '../../../core/base/keyValue';
-import { readKeyAtRevision } from '../../../core/keyspace/readKey';
-import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { timeAt } from '../../../core/kubernetes/json';
+import type { CallOptions } from '#core/base/keyValue';
+import { readKeyAtRevision } from '#core/keyspace/readKey';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { timeAt } from '#core/kubernetes/json';
 import type { FileSource } from '../../source';
 
 /**

@@ -1,12 +1,12 @@
-import { bytesFromText } from '../../../core/base/bytes';
-import { presentItems } from '../../../core/base/collections';
-import { throwUnless } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { CallOptions } from '../../../core/base/keyValue';
-import type { KeyRevision } from '../../../core/keyspace/liveHistory';
-import { registryPrefixes } from '../../../core/kubernetes/registryPath';
-import type { SnapshotStore } from '../../../core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '../../../core/snapshot/writeAheadLog';
+import { bytesFromText } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { throwUnless } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions } from '#core/base/keyValue';
+import type { KeyRevision } from '#core/keyspace/liveHistory';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
 import { knownRegistries } from '../../knownRegistries';
 import { renewTime } from '../../leaseTimes';
 

@@ -1,11 +1,11 @@
-import { emptyBytes } from '../../../core/base/bytes';
-import type { CallOptions } from '../../../core/base/keyValue';
-import type { Deletion } from '../../../core/keyspace/deletedKeys';
-import { type Delimiters, parentOf } from '../../../core/keyspace/delimiters';
-import { isShortLived } from '../../../core/kubernetes/registryObjects';
-import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
-import type { SnapshotStore } from '../../../core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '../../../core/snapshot/writeAheadLog';
+import { emptyBytes } from '#core/base/bytes';
+import type { CallOptions } from '#core/base/keyValue';
+import type { Deletion } from '#core/keyspace/deletedKeys';
+import { type Delimiters, parentOf } from '#core/keyspace/delimiters';
+import { isShortLived } from '#core/kubernetes/registryObjects';
+import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '#core/kubernetes/registryPath';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
 import { type KnownTime, readKnownTimes } from './knownTimes';
 
 /** A key that was deleted, and does not exist at the end of the file either. */

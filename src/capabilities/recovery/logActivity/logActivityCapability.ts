@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { delimitersFrom } from '../../../core/keyspace/delimiters';
-import { isIncompleteAt } from '../../../core/keyspace/keyspaceReader';
+import { delimitersFrom } from '#core/keyspace/delimiters';
+import { isIncompleteAt } from '#core/keyspace/keyspaceReader';
 import { filesOf } from '../../backups/shared/earlierMoment';
 import { type Capability, inputOf, jsonFormat } from '../../capability';
 import { isOfKine } from '../../sourceFacts';

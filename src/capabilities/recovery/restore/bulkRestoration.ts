@@ -1,28 +1,23 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import { readKey, readKeyAtRevision } from '../../../core/keyspace/readKey';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { AppliedChange } from '../../../core/writes/applyChanges';
-import { runWithJournal } from '../../../core/writes/changeJournal';
-import { mustStayAsWritten } from '../../../core/writes/checkRestored';
-import {
-  carryOutRestoration,
-  type FormerKey,
-  planRestoration,
-  type RestorationPlan,
-} from '../../../core/writes/restoration';
-import { findRestoreObstacles, type Obstacles } from '../../../core/writes/restoreObstacles';
-import { hasApiServer } from '../../../core/writes/runningApiServers';
-import { settleChanges } from '../../../core/writes/settleChanges';
-import { valueToWrite, withLaterGeneration } from '../../../core/writes/valueToWrite';
-import { changeWords, unreadText, withoutCompanions } from '../../../report/changeWords';
-import { namesOf, quoted } from '../../../report/keyInput';
-import { keysText, numberText } from '../../../report/messageText';
-import { nameCommand } from '../../../report/nameCommand';
+import { presentItems } from '#core/base/collections';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { keyText } from '#core/keyspace/keyText';
+import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { AppliedChange } from '#core/writes/applyChanges';
+import { runWithJournal } from '#core/writes/changeJournal';
+import { mustStayAsWritten } from '#core/writes/checkRestored';
+import { carryOutRestoration, type FormerKey, planRestoration, type RestorationPlan } from '#core/writes/restoration';
+import { findRestoreObstacles, type Obstacles } from '#core/writes/restoreObstacles';
+import { hasApiServer } from '#core/writes/runningApiServers';
+import { settleChanges } from '#core/writes/settleChanges';
+import { valueToWrite, withLaterGeneration } from '#core/writes/valueToWrite';
+import { changeWords, unreadText, withoutCompanions } from '#report/changeWords';
+import { namesOf, quoted } from '#report/keyInput';
+import { keysText, numberText } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import type { RunContext } from '../../capability';
 import type { ApplyContext } from '../../clusterChange';
 import {

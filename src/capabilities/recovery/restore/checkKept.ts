@@ -2,21 +2,21 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { CallOptions } from '../../../core/base/keyValue';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { AppliedChange } from '../../../core/writes/applyChanges';
+import { presentItems } from '#core/base/collections';
+import type { CallOptions } from '#core/base/keyValue';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { AppliedChange } from '#core/writes/applyChanges';
 import {
   checkRestored,
   mustStayAsWritten,
   type RestorationCheck,
   type RestoredKey,
   restoredKeys,
-} from '../../../core/writes/checkRestored';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import type { KnownConnections } from '../../../report/errors/knownConnections';
-import { durationText, keysText } from '../../../report/messageText';
+} from '#core/writes/checkRestored';
+import { errorSentence } from '#report/errors/errorSentences';
+import type { KnownConnections } from '#report/errors/knownConnections';
+import { durationText, keysText } from '#report/messageText';
 import type { AtRest } from '../../encryption/shared/atRestValues';
 import { valueCodec } from '../../encryption/shared/connectionCodec';
 import type { ChangedCluster } from '../../keys/shared/changedCluster';

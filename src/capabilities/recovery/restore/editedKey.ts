@@ -1,11 +1,11 @@
 /** Restores of a key that was not deleted, but edited. */
 
 import * as l10n from '@vscode/l10n';
-import { bytesFromText } from '../../../core/base/bytes';
-import { keyText } from '../../../core/keyspace/keyText';
-import { oldestRevision } from '../../../core/keyspace/oldestRevision';
-import { readKey } from '../../../core/keyspace/readKey';
-import { compareObjects, nameOfElement } from '../../../core/kubernetes/fieldChanges';
+import { bytesFromText } from '#core/base/bytes';
+import { keyText } from '#core/keyspace/keyText';
+import { oldestRevision } from '#core/keyspace/oldestRevision';
+import { readKey } from '#core/keyspace/readKey';
+import { compareObjects, nameOfElement } from '#core/kubernetes/fieldChanges';
 import {
   type FieldPath,
   fieldAt,
@@ -14,12 +14,12 @@ import {
   numberAt,
   objectAt,
   withValueAt,
-} from '../../../core/kubernetes/json';
-import { hasSameDesiredState } from '../../../core/kubernetes/omittedFields';
-import { writeJson } from '../../../core/kubernetes/renderValue';
-import { readObjectFacts } from '../../../core/writes/objectLinks';
-import { quoted } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
+} from '#core/kubernetes/json';
+import { hasSameDesiredState } from '#core/kubernetes/omittedFields';
+import { writeJson } from '#core/kubernetes/renderValue';
+import { readObjectFacts } from '#core/writes/objectLinks';
+import { quoted } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import type { RunContext } from '../../capability';
 import { type ClusterChange, refusedChange } from '../../clusterChange';
 import { optionName } from '../../commandText';

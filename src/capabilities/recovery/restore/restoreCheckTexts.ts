@@ -1,11 +1,11 @@
 /** Says what has become of restored keys: the fact, its reason, and what to do. */
 
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../../../core/base/collections';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { RestorationCheck, RestoredFinding } from '../../../core/writes/checkRestored';
-import { quoted } from '../../../report/keyInput';
-import { firstTexts, keysText, nameText, numberText, numberTexts } from '../../../report/messageText';
+import { groupBy } from '#core/base/collections';
+import { keyText } from '#core/keyspace/keyText';
+import type { RestorationCheck, RestoredFinding } from '#core/writes/checkRestored';
+import { quoted } from '#report/keyInput';
+import { firstTexts, keysText, nameText, numberText, numberTexts } from '#report/messageText';
 import { type ClusterChange, refusedChange } from '../../clusterChange';
 
 /** Maximum number of keys that each part of the list names. */

@@ -1,11 +1,11 @@
 /** Notes that the user sees before a value from an earlier revision or a different cluster is restored. */
 import * as l10n from '@vscode/l10n';
-import type { KeyValue } from '../../../core/base/keyValue';
-import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { corruptions } from '../../../core/kubernetes/decodingProblem';
-import { isBeingDeleted, isJsonObject, textAt } from '../../../core/kubernetes/json';
-import { isKnownKind } from '../../../core/kubernetes/objectKinds';
-import { namesOf } from '../../../report/keyInput';
+import type { KeyValue } from '#core/base/keyValue';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { corruptions } from '#core/kubernetes/decodingProblem';
+import { isBeingDeleted, isJsonObject, textAt } from '#core/kubernetes/json';
+import { isKnownKind } from '#core/kubernetes/objectKinds';
+import { namesOf } from '#report/keyInput';
 import type { Lines } from '../../clusterChange';
 import type { ListedDifference } from '../compare/differenceList';
 

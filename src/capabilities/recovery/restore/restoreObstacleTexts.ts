@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { AddressConflict } from '../../../core/writes/addressConflicts';
-import type { Obstacles } from '../../../core/writes/restoreObstacles';
-import type { VolumeState } from '../../../core/writes/returningObject';
-import { namesOf } from '../../../report/keyInput';
-import { keysText, nameText } from '../../../report/messageText';
-import { nameCommand } from '../../../report/nameCommand';
+import { describeStoredKey } from '#core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { AddressConflict } from '#core/writes/addressConflicts';
+import type { Obstacles } from '#core/writes/restoreObstacles';
+import type { VolumeState } from '#core/writes/returningObject';
+import { namesOf } from '#report/keyInput';
+import { keysText, nameText } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 
 export interface RestoreObstacleTexts {
   /** For the question before a restoration, the most serious first. */

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { addEtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { shortened } from '../../../report/messageText';
-import { revisionText } from '../../../report/revisionText';
+import { addEtcdPrefixes } from '#core/kubernetes/registryPath';
+import { shortened } from '#report/messageText';
+import { revisionText } from '#report/revisionText';
 import { gapSentence } from '../../completeness';
 import { valueCodec } from '../../encryption/shared/connectionCodec';
 import type { ChangedCluster } from '../../keys/shared/changedCluster';

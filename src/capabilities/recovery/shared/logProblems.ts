@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { SnapshotStore } from '../../../core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '../../../core/snapshot/writeAheadLog';
-import { quoted } from '../../../report/keyInput';
-import { numberText } from '../../../report/messageText';
-import { revisionText } from '../../../report/revisionText';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import { quoted } from '#report/keyInput';
+import { numberText } from '#report/messageText';
+import { revisionText } from '#report/revisionText';
 import { describeLeftOut } from '../../leftOutParts';
 import type { FileSource } from '../../source';
 

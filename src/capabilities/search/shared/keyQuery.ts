@@ -3,13 +3,13 @@
  * (`parseObjectQuery`).
  */
 
-import { bytesFromText, concatBytes } from '../../../core/base/bytes';
-import { presentItems } from '../../../core/base/collections';
-import { type Clues, clueOf } from '../../../core/keyspace/cachedPage';
-import { keyPattern, literalParts, spellingsOf } from '../../../core/keyspace/keyPattern';
-import { keyText } from '../../../core/keyspace/keyText';
-import { type ObjectQuery, parseObjectQuery } from '../../../core/kubernetes/objectQuery';
-import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { type Clues, clueOf } from '#core/keyspace/cachedPage';
+import { keyPattern, literalParts, spellingsOf } from '#core/keyspace/keyPattern';
+import { keyText } from '#core/keyspace/keyText';
+import { type ObjectQuery, parseObjectQuery } from '#core/kubernetes/objectQuery';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
 
 /**
  * How well a key matches: by the kind and the whole name of its object, by its kind and parts of its name, or by parts

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { CallOptions } from '../../../core/base/keyValue';
-import { countKeys } from '../../../core/keyspace/countKeys';
-import { parseObjectQuery } from '../../../core/kubernetes/objectQuery';
-import { noKeysText, prefixFromInput } from '../../../report/keyInput';
-import { nameText } from '../../../report/messageText';
+import type { CallOptions } from '#core/base/keyValue';
+import { countKeys } from '#core/keyspace/countKeys';
+import { parseObjectQuery } from '#core/kubernetes/objectQuery';
+import { noKeysText, prefixFromInput } from '#report/keyInput';
+import { nameText } from '#report/messageText';
 import { lacksNamespace } from '../../knownRegistries';
 import type { Source } from '../../source';
 import { type QueryScope, scopedText } from './keyQuery';

@@ -1,9 +1,9 @@
-import { yieldIfDue } from '../../../core/base/eventLoop';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { CachedPage } from '../../../core/keyspace/cachedPage';
-import type { CachedReading } from '../../../core/keyspace/keyCache';
-import { clipPageToSpan } from '../../../core/keyspace/readCached';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { yieldIfDue } from '#core/base/eventLoop';
+import { prefixRange } from '#core/base/keyRange';
+import type { CachedPage } from '#core/keyspace/cachedPage';
+import type { CachedReading } from '#core/keyspace/keyCache';
+import { clipPageToSpan } from '#core/keyspace/readCached';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { type KeyMatch, type KeyQuery, keyQuery } from './keyQuery';
 
 /** The maximum number of keys that are listed for a query. To find others, users enter a longer query. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { quoted } from '../../../report/keyInput';
-import { keysText } from '../../../report/messageText';
+import { quoted } from '#report/keyInput';
+import { keysText } from '#report/messageText';
 
 /**
  * Why a text is not replaced in a value that has it. `refused`: the value would be invalid, or cannot be edited.

@@ -1,21 +1,21 @@
 /** Converts the text of a document to the bytes that a save writes. */
 
 import { randomUUID } from 'node:crypto';
-import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '../../../core/base/bytes';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { startsOfLines } from '../../../core/base/textLines';
-import { keyText } from '../../../core/keyspace/keyText';
-import { entriesOf, type ShownEntry, withEntry } from '../../../core/kubernetes/dataEntries';
-import type { DecodedValue, LayerKind } from '../../../core/kubernetes/decodedValue';
-import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import type { BrokenText } from '../../../core/kubernetes/findBrokenText';
-import type { JsonObject } from '../../../core/kubernetes/json';
-import { type ChangedFields, mergeChanges } from '../../../core/kubernetes/mergeChanges';
-import { bytesFromNotation } from '../../../core/kubernetes/notation';
-import { findPlainJson } from '../../../core/kubernetes/plainJson';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { renderJson } from '../../../core/kubernetes/renderValue';
-import { wholeObject } from '../../../core/kubernetes/shownValue';
+import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { startsOfLines } from '#core/base/textLines';
+import { keyText } from '#core/keyspace/keyText';
+import { entriesOf, type ShownEntry, withEntry } from '#core/kubernetes/dataEntries';
+import type { DecodedValue, LayerKind } from '#core/kubernetes/decodedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import type { BrokenText } from '#core/kubernetes/findBrokenText';
+import type { JsonObject } from '#core/kubernetes/json';
+import { type ChangedFields, mergeChanges } from '#core/kubernetes/mergeChanges';
+import { bytesFromNotation } from '#core/kubernetes/notation';
+import { findPlainJson } from '#core/kubernetes/plainJson';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { renderJson } from '#core/kubernetes/renderValue';
+import { wholeObject } from '#core/kubernetes/shownValue';
 import {
   encodeEditInThread,
   encodeMessageTextInThread,
@@ -23,11 +23,11 @@ import {
   findBrokenTextInThread,
   mergeJsonInThread,
   writeJsonLikeInThread,
-} from '../../../core/kubernetes/textThread';
-import { packValue, unpackValue } from '../../../core/kubernetes/unpackValue';
-import { kubernetesTime, withManager } from '../../../core/kubernetes/withManager';
-import { findLifecycleChange, isSameExceptStatus, type LifecycleChange } from '../../../core/writes/concurrentChanges';
-import type { ConnectionKey } from '../../../report/connectionConfiguration';
+} from '#core/kubernetes/textThread';
+import { packValue, unpackValue } from '#core/kubernetes/unpackValue';
+import { kubernetesTime, withManager } from '#core/kubernetes/withManager';
+import { findLifecycleChange, isSameExceptStatus, type LifecycleChange } from '#core/writes/concurrentChanges';
+import type { ConnectionKey } from '#report/connectionConfiguration';
 import { keepLineEndings } from '../lineEndings';
 import { chooseEditMode, isObjectKey, type ObjectForm } from './documentFormat';
 
@@ -180,7 +180,7 @@ async function encodeContent(
     return encodeMessageTextInThread(textOf(target, content), form.messageType, stored);
   }
   if (form?.notation === 'messagePack') {
-    const { messagePackOf } = await import('../../../core/kubernetes/messagePack');
+    const { messagePackOf } = await import('#core/kubernetes/messagePack');
     return messagePackOf(textOf(target, content));
   }
   if (form?.notation) {

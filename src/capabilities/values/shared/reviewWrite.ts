@@ -4,22 +4,22 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { throwUnless } from '../../../core/base/errors';
-import { removalOf } from '../../../core/inspection/kubernetesReleases';
-import { newestRelease } from '../../../core/inspection/removedVersions.generated';
-import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../../core/kubernetes/formatChanges';
-import { type FieldPath, isJsonObject, type JsonObject, pathText, textAt } from '../../../core/kubernetes/json';
-import { placeOfKey } from '../../../core/kubernetes/objectKinds';
-import { findOmittedFields, type Omission } from '../../../core/kubernetes/omittedFields';
-import type { Validation } from '../../../core/kubernetes/refusal';
-import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
-import { validateInThread } from '../../../core/kubernetes/textThread';
-import { decodeContent } from '../../../core/kubernetes/unpackValue';
-import type { ConnectionKey } from '../../../report/connectionConfiguration';
-import { firstTexts, shortened } from '../../../report/messageText';
-import { refusalText, uncheckedText } from '../../../report/refusalText';
+import { throwUnless } from '#core/base/errors';
+import { removalOf } from '#core/inspection/kubernetesReleases';
+import { newestRelease } from '#core/inspection/removedVersions.generated';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { dependsOnNeighbors, type FormatChange, formatChanges } from '#core/kubernetes/formatChanges';
+import { type FieldPath, isJsonObject, type JsonObject, pathText, textAt } from '#core/kubernetes/json';
+import { placeOfKey } from '#core/kubernetes/objectKinds';
+import { findOmittedFields, type Omission } from '#core/kubernetes/omittedFields';
+import type { Validation } from '#core/kubernetes/refusal';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
+import { validateInThread } from '#core/kubernetes/textThread';
+import { decodeContent } from '#core/kubernetes/unpackValue';
+import type { ConnectionKey } from '#report/connectionConfiguration';
+import { firstTexts, shortened } from '#report/messageText';
+import { refusalText, uncheckedText } from '#report/refusalText';
 import { lacksVersion, type ObjectSource, readDefinition, readNeighbors } from '../clusterObjects';
 import type { Hazard } from '../hazard';
 import { breaksList, isKubernetesObject, isObjectKey } from './documentFormat';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ConfigurationProblemCode } from '../../../core/encryption/configurationError';
+import type { ConfigurationProblemCode } from '#core/encryption/configurationError';
 import { numberText } from '../../messageText';
 import { type ErrorSubject, type ErrorTexts, ending, sentences } from './errorText';
 

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ErrorCode, ErrorFactName } from '../../../core/base/errors';
+import type { ErrorCode, ErrorFactName } from '#core/base/errors';
 
 /** The parts of an error that a sentence can name. All of them are ready to be shown. */
 export interface ErrorSubject<Name extends ErrorFactName = ErrorFactName> {

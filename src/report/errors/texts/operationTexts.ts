@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Surprise } from '../../../core/operations/planConditions';
+import type { Surprise } from '#core/operations/planConditions';
 import { sharedEndpointText } from '../../intermediaryText';
 import { nameText } from '../../messageText';
 import { nameCommand } from '../../nameCommand';

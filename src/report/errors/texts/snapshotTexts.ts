@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ErrorFactName } from '../../../core/base/errors';
+import type { ErrorFactName } from '#core/base/errors';
 import { frontEnd } from '../../frontEnd';
 import { bytesText, numberText, numberTexts } from '../../messageText';
 import { withOpenFileHint } from '../../notWrittenSentence';

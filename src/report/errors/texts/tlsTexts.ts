@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { CertificateFlaw } from '../../../core/etcd/certificates';
+import type { CertificateFlaw } from '#core/etcd/certificates';
 import { type ErrorSubject, type ErrorTexts, ending, reportedReason, sentences } from './errorText';
 
 /** Returns the texts of errors about certificates, keys and handshakes. */

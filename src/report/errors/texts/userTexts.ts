@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ErrorFactName } from '../../../core/base/errors';
+import type { ErrorFactName } from '#core/base/errors';
 import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
 import { sudoReason } from './tunnelTexts';
 

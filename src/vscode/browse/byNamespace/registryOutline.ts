@@ -2,17 +2,17 @@
  * Finds the namespaces and the directories of resources, with a number of small reads that does not depend on the
  * number of keys.
  */
-import { bytesFromText, emptyBytes, equalBytes, startsWithBytes, textFromBytes } from '../../../core/base/bytes';
-import { Limiter } from '../../../core/base/concurrency';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { CallOptions } from '../../../core/base/keyValue';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { LevelChild } from '../../../core/keyspace/levelChild';
-import { readRangesInBatches } from '../../../core/keyspace/limitedReader';
-import { listLevel } from '../../../core/keyspace/listLevel';
-import { describeGroupedKey } from '../../../core/kubernetes/registryObjects';
-import { describeRegistryKey, type EtcdPrefixes, knownResources } from '../../../core/kubernetes/registryPath';
+import { bytesFromText, emptyBytes, equalBytes, startsWithBytes, textFromBytes } from '#core/base/bytes';
+import { Limiter } from '#core/base/concurrency';
+import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import type { LevelChild } from '#core/keyspace/levelChild';
+import { readRangesInBatches } from '#core/keyspace/limitedReader';
+import { listLevel } from '#core/keyspace/listLevel';
+import { describeGroupedKey } from '#core/kubernetes/registryObjects';
+import { describeRegistryKey, type EtcdPrefixes, knownResources } from '#core/kubernetes/registryPath';
 
 export interface RegistryOutline {
   /** Directories of resources, named as kubectl does. */

@@ -1,4 +1,4 @@
-import { detailTexts } from '../../../capabilities/keys/shared/objectDetailTexts';
+import { detailTexts } from '#capabilities/keys/shared/objectDetailTexts';
 import type { KeyspaceModel } from '../keyspaceModel';
 import type { KeyNode, LevelNode, LoadedLevel } from '../treeNode';
 

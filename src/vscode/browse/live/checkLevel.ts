@@ -1,8 +1,8 @@
-import { emptyBytes, equalBytes } from '../../../core/base/bytes';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { CallOptions, RangeRequest, RangeResult } from '../../../core/base/keyValue';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readRangesInBatches } from '../../../core/keyspace/limitedReader';
+import { emptyBytes, equalBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions, RangeRequest, RangeResult } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { readRangesInBatches } from '#core/keyspace/limitedReader';
 import { exists, type KeyNode, type LoadedLevel, type PrefixNode } from '../treeNode';
 import { cutAroundDirectories } from './levelPieces';
 

@@ -1,7 +1,7 @@
 /** Carries unhealthy objects and Secrets in plaintext up to the rows above them. It reads nothing for that. */
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '../../../core/base/collections';
-import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { groupBy } from '#core/base/collections';
+import { describeRegistryKey } from '#core/kubernetes/registryPath';
 import type { PlaintextFindings } from '../../shared/atRest/plaintextSecrets';
 import { hasPage } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';

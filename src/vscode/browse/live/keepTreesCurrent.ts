@@ -1,6 +1,6 @@
-import { getOrCreate } from '../../../core/base/collections';
-import { type Disposable, DisposableStore, toDisposable } from '../../../core/base/disposable';
-import type { Event } from '../../../core/base/emitter';
+import { getOrCreate } from '#core/base/collections';
+import { type Disposable, DisposableStore, toDisposable } from '#core/base/disposable';
+import type { Event } from '#core/base/emitter';
 import type { Services } from '../../shared/services';
 import type { ConnectionTree } from '../connectionTree';
 import type { KeyspaceModel } from '../keyspaceModel';

@@ -1,8 +1,8 @@
-import { bytesFromText } from '../../../core/base/bytes';
-import { getOrCreate } from '../../../core/base/collections';
-import { hasCode, isOutage } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { bytesFromText } from '#core/base/bytes';
+import { getOrCreate } from '#core/base/collections';
+import { hasCode, isOutage } from '#core/base/errors';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { ConnectionTree } from '../connectionTree';
 import type { KeyspaceModel } from '../keyspaceModel';
 import type { LoadedLevel, PrefixNode } from '../treeNode';

@@ -2,16 +2,16 @@
  * Keeps the rows of the keys in one level current. Loaded with the first key, because it needs the Kubernetes schema.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { AtRestValues } from '../../../capabilities/encryption/shared/atRestValues';
-import { detailsOfPlainKey, type ObjectDetails, openDetails } from '../../../capabilities/keys/shared/objectDetails';
-import { compareBytes, emptyBytes } from '../../../core/base/bytes';
-import { nextKey } from '../../../core/base/keyRange';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { type Freshness, LiveRows } from '../../../core/etcd/liveRows';
-import type { Watchable } from '../../../core/etcd/watchKeys';
-import { keyText } from '../../../core/keyspace/keyText';
-import { childOfKey, chooseLevel, type LevelChild } from '../../../core/keyspace/levelChild';
-import type { Span } from '../../../core/keyspace/spans';
+import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
+import { detailsOfPlainKey, type ObjectDetails, openDetails } from '#capabilities/keys/shared/objectDetails';
+import { compareBytes, emptyBytes } from '#core/base/bytes';
+import { nextKey } from '#core/base/keyRange';
+import type { KeyValue } from '#core/base/keyValue';
+import { type Freshness, LiveRows } from '#core/etcd/liveRows';
+import type { Watchable } from '#core/etcd/watchKeys';
+import { keyText } from '#core/keyspace/keyText';
+import { childOfKey, chooseLevel, type LevelChild } from '#core/keyspace/levelChild';
+import type { Span } from '#core/keyspace/spans';
 import { appearanceOfKey } from '../../shared/targets/keyAppearance';
 import type { ConnectionTree } from '../connectionTree';
 import { rowsOfChildren, withDeletedRows } from '../levelRows';

@@ -3,11 +3,11 @@
  * receive every value below a directory, so directories are counted instead (`LevelPoller`). Nothing is read for a
  * level that nobody can see.
  */
-import type { AtRestValues } from '../../../capabilities/encryption/shared/atRestValues';
-import type { Disposable } from '../../../core/base/disposable';
-import { isEtcdscopeError, isOutage } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import type { Freshness } from '../../../core/etcd/liveRows';
+import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
+import type { Disposable } from '#core/base/disposable';
+import { isEtcdscopeError, isOutage } from '#core/base/errors';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { Freshness } from '#core/etcd/liveRows';
 import type { PlaintextFindings } from '../../shared/atRest/plaintextSecrets';
 import { hasPage } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';

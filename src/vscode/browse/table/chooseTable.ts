@@ -4,15 +4,15 @@
  */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { knownRegistries, storesKubernetes } from '../../../capabilities/knownRegistries';
-import type { Source } from '../../../capabilities/source';
-import { bytesFromText, concatBytes } from '../../../core/base/bytes';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { LevelChild } from '../../../core/keyspace/levelChild';
-import { listLevel } from '../../../core/keyspace/listLevel';
-import { listShortNames } from '../../../core/kubernetes/objectQuery';
-import { prefixFromInput, prefixProblem } from '../../../report/keyInput';
-import { nameText, numberText, shortened } from '../../../report/messageText';
+import { knownRegistries, storesKubernetes } from '#capabilities/knownRegistries';
+import type { Source } from '#capabilities/source';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { keyText } from '#core/keyspace/keyText';
+import type { LevelChild } from '#core/keyspace/levelChild';
+import { listLevel } from '#core/keyspace/listLevel';
+import { listShortNames } from '#core/kubernetes/objectQuery';
+import { prefixFromInput, prefixProblem } from '#report/keyInput';
+import { nameText, numberText, shortened } from '#report/messageText';
 import { createQuickPick, showInputBox, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import { appearanceOfResource } from '../../shared/targets/keyAppearance';
 import { readOutline } from '../byNamespace/registryOutline';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { currentStore } from '../../../capabilities/source';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { type Freshness, LiveRows, type RowChange } from '../../../core/etcd/liveRows';
-import { type Cell, cellText, formatKubectlDuration } from '../../../core/kubernetes/tableCells';
-import { noneCell } from '../../../core/kubernetes/tableLayout';
-import type { Step, TableColumnView, TableRowsView, TableRowView, TableSort } from '../../../protocol/tableMessages';
+import { currentStore } from '#capabilities/source';
+import { DisposableOwner } from '#core/base/disposable';
+import { type Freshness, LiveRows, type RowChange } from '#core/etcd/liveRows';
+import { type Cell, cellText, formatKubectlDuration } from '#core/kubernetes/tableCells';
+import { noneCell } from '#core/kubernetes/tableLayout';
+import type { Step, TableColumnView, TableRowsView, TableRowView, TableSort } from '#protocol/tableMessages';
 import { LockQueues } from './lockQueues';
 import { RemainingTimes } from './remainingTimes';
 import type { RowCells, TableRow } from './rowCells';

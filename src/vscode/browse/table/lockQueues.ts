@@ -1,5 +1,5 @@
-import { getOrCreate } from '../../../core/base/collections';
-import { outerLockNames } from '../../../core/keyspace/locks';
+import { getOrCreate } from '#core/base/collections';
+import { outerLockNames } from '#core/keyspace/locks';
 import type { TableRow } from './rowCells';
 import { SortedList } from './sortedList';
 

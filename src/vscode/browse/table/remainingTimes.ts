@@ -1,5 +1,5 @@
-import type { Disposable } from '../../../core/base/disposable';
-import type { Leases } from '../../../core/etcd/leases';
+import type { Disposable } from '#core/base/disposable';
+import type { Leases } from '#core/etcd/leases';
 
 /**
  * Milliseconds between two reads of a lease. Clients renew a lease after a third of its time, so a short one is read

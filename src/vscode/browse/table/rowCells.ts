@@ -1,7 +1,7 @@
-import type { LiveRow } from '../../../core/etcd/liveRows';
-import type { JsonObject } from '../../../core/kubernetes/json';
-import type { Cell } from '../../../core/kubernetes/tableCells';
-import type { ProblemState } from '../../../protocol/tableMessages';
+import type { LiveRow } from '#core/etcd/liveRows';
+import type { JsonObject } from '#core/kubernetes/json';
+import type { Cell } from '#core/kubernetes/tableCells';
+import type { ProblemState } from '#protocol/tableMessages';
 
 /** What the table keeps of a key. */
 export interface RowCells {

@@ -1,5 +1,5 @@
-import { matchesSelector, parseLabelSelector } from '../../../core/kubernetes/labelSelectors';
-import { problemStates } from '../../../protocol/tableMessages';
+import { matchesSelector, parseLabelSelector } from '#core/kubernetes/labelSelectors';
+import { problemStates } from '#protocol/tableMessages';
 import type { RowCells } from './rowCells';
 
 export type RowFilter = (row: RowCells) => boolean;

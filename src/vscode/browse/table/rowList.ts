@@ -1,5 +1,5 @@
-import { cellSortValue, compareSortValues, type SortValue } from '../../../core/kubernetes/tableCells';
-import type { ProblemState } from '../../../protocol/tableMessages';
+import { cellSortValue, compareSortValues, type SortValue } from '#core/kubernetes/tableCells';
+import type { ProblemState } from '#protocol/tableMessages';
 import type { TableRow } from './rowCells';
 import type { RowFilter } from './rowFilter';
 import { SortedList } from './sortedList';

@@ -1,4 +1,4 @@
-import type { SelectionMode, Step } from '../../../protocol/tableMessages';
+import type { SelectionMode, Step } from '#protocol/tableMessages';
 import type { ListEntry, RowList } from './rowList';
 
 /**

@@ -1,10 +1,10 @@
 /**
  * What a tab keeps of its table for a later window. It omits the filter, which can be a secret that the user looks for.
  */
-import { optional, record, type ShapeType, text } from '../../../core/base/shape';
-import { maxDocumentKey } from '../../../core/keyspace/keyPath';
-import { bytesFromKeyText, keyText } from '../../../core/keyspace/keyText';
-import { type TableSort, tableSort } from '../../../protocol/tableMessages';
+import { optional, record, type ShapeType, text } from '#core/base/shape';
+import { maxDocumentKey } from '#core/keyspace/keyPath';
+import { bytesFromKeyText, keyText } from '#core/keyspace/keyText';
+import { type TableSort, tableSort } from '#protocol/tableMessages';
 import type { PrefixTarget } from '../../shared/targets/keyTarget';
 
 /** What the user has chosen to see. */

@@ -1,4 +1,4 @@
-import { firstNotBefore } from '../../../core/base/collections';
+import { firstNotBefore } from '#core/base/collections';
 
 /** A change moves at most twice as many items in memory, and 150,000 items make a few hundred chunks. */
 const chunkLength = 256;

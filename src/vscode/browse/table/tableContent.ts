@@ -1,24 +1,24 @@
 /** The two kinds of table: objects with the columns of kubectl, and other keys with their values, leases and locks. */
 
 import * as l10n from '@vscode/l10n';
-import { openObjectRows } from '../../../capabilities/browse/shared/objectRows';
-import { findAgeTime } from '../../../capabilities/browse/shared/objectTables';
-import type { RunContext } from '../../../capabilities/capability';
-import { detailsOfPlainKey, detailsOfValue, maxPreviewBytes } from '../../../capabilities/keys/shared/objectDetails';
-import { currentStore, type Source } from '../../../capabilities/source';
-import { latin1FromBytes } from '../../../core/base/bytes';
-import { prefixRange } from '../../../core/base/keyRange';
-import { formatLeaseId, type KeyValue } from '../../../core/base/keyValue';
-import { visibleText } from '../../../core/base/visibleText';
-import type { ValueBudget } from '../../../core/etcd/watchKeys';
-import type { ObjectCells } from '../../../core/inspection/objectCells';
-import { keyText } from '../../../core/keyspace/keyText';
-import { findLockName } from '../../../core/keyspace/locks';
-import { commonParts } from '../../../core/keyspace/readableKeyspace';
-import type { Span } from '../../../core/keyspace/spans';
-import { type EtcdPrefixes, registryOfKey } from '../../../core/kubernetes/registryPath';
-import type { ProblemState, TableSort } from '../../../protocol/tableMessages';
-import { bytesText } from '../../../report/messageText';
+import { openObjectRows } from '#capabilities/browse/shared/objectRows';
+import { findAgeTime } from '#capabilities/browse/shared/objectTables';
+import type { RunContext } from '#capabilities/capability';
+import { detailsOfPlainKey, detailsOfValue, maxPreviewBytes } from '#capabilities/keys/shared/objectDetails';
+import { currentStore, type Source } from '#capabilities/source';
+import { latin1FromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import { formatLeaseId, type KeyValue } from '#core/base/keyValue';
+import { visibleText } from '#core/base/visibleText';
+import type { ValueBudget } from '#core/etcd/watchKeys';
+import type { ObjectCells } from '#core/inspection/objectCells';
+import { keyText } from '#core/keyspace/keyText';
+import { findLockName } from '#core/keyspace/locks';
+import { commonParts } from '#core/keyspace/readableKeyspace';
+import type { Span } from '#core/keyspace/spans';
+import { type EtcdPrefixes, registryOfKey } from '#core/kubernetes/registryPath';
+import type { ProblemState, TableSort } from '#protocol/tableMessages';
+import { bytesText } from '#report/messageText';
 import type { ContentColumn, RowCells } from './rowCells';
 import { findObjectsPlace, type ObjectsPlace } from './tablePlace';
 

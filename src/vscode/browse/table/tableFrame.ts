@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { TableFrame, TableHeadingView, TableRowsView } from '../../../protocol/tableMessages';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import { atRevision, nameText, shortened } from '../../../report/messageText';
+import type { TableFrame, TableHeadingView, TableRowsView } from '#protocol/tableMessages';
+import { errorSentence } from '#report/errors/errorSentences';
+import { atRevision, nameText, shortened } from '#report/messageText';
 import type { Connection, Connections } from '../../shared/connections/connection';
 import { findRowTraits, listTraitTokens } from '../rowTraits';
 import { namespaceColumn } from './tableContent';

@@ -1,11 +1,11 @@
 /** The line above a table: how many rows it has, and why they may be old or incomplete. */
 import * as l10n from '@vscode/l10n';
-import { describeAges } from '../../../capabilities/browse';
-import { freshnessText } from '../../../capabilities/browse/shared/freshnessText';
-import { Completeness } from '../../../capabilities/completeness';
-import { prefixRange } from '../../../core/base/keyRange';
-import { type ProblemState, problemStates, type TableHeadingView } from '../../../protocol/tableMessages';
-import { numberText } from '../../../report/messageText';
+import { describeAges } from '#capabilities/browse/index';
+import { freshnessText } from '#capabilities/browse/shared/freshnessText';
+import { Completeness } from '#capabilities/completeness';
+import { prefixRange } from '#core/base/keyRange';
+import { type ProblemState, problemStates, type TableHeadingView } from '#protocol/tableMessages';
+import { numberText } from '#report/messageText';
 import { type LiveTable, maxLiveRows } from './liveTable';
 import { rowsText } from './tablePlace';
 

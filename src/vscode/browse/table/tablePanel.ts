@@ -1,17 +1,12 @@
 import * as vscode from 'vscode';
-import { equalBytes } from '../../../core/base/bytes';
-import { type Disposable, DisposableOwner, toDisposable } from '../../../core/base/disposable';
-import { hasCode } from '../../../core/base/errors';
-import { type CommandId, commands } from '../../../manifest/commands';
-import { views } from '../../../manifest/ids';
-import type { Handlers } from '../../../protocol/contract';
-import {
-  type RowContext,
-  type TableSort,
-  type TableStart,
-  table as tableContract,
-} from '../../../protocol/tableMessages';
-import { textLanguage } from '../../../report/messageText';
+import { equalBytes } from '#core/base/bytes';
+import { type Disposable, DisposableOwner, toDisposable } from '#core/base/disposable';
+import { hasCode } from '#core/base/errors';
+import { type CommandId, commands } from '#manifest/commands';
+import { views } from '#manifest/ids';
+import type { Handlers } from '#protocol/contract';
+import { type RowContext, type TableSort, type TableStart, table as tableContract } from '#protocol/tableMessages';
+import { textLanguage } from '#report/messageText';
 import { showError, showLostRow } from '../../shared/commandRegistry';
 import { shownSource } from '../../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

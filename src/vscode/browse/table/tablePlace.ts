@@ -1,10 +1,10 @@
 /** What the prefix of a table means, and what its rows are called. */
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, latin1FromBytes } from '../../../core/base/bytes';
-import { kindOfResource } from '../../../core/kubernetes/objectKinds';
-import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
-import { shortenedKey } from '../../../report/keyInput';
-import { keysText, nameText, numberText } from '../../../report/messageText';
+import { bytesFromText, latin1FromBytes } from '#core/base/bytes';
+import { kindOfResource } from '#core/kubernetes/objectKinds';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
+import { shortenedKey } from '#report/keyInput';
+import { keysText, nameText, numberText } from '#report/messageText';
 
 /** The objects of one resource, in one namespace or in all. */
 export interface ObjectsPlace {

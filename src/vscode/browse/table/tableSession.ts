@@ -1,7 +1,7 @@
-import type { AtRest } from '../../../capabilities/encryption/shared/atRestValues';
-import { decrypting } from '../../../capabilities/encryption/shared/decrypting';
-import { type Source, sourceAt } from '../../../capabilities/source';
-import type { Disposable } from '../../../core/base/disposable';
+import type { AtRest } from '#capabilities/encryption/shared/atRestValues';
+import { decrypting } from '#capabilities/encryption/shared/decrypting';
+import { type Source, sourceAt } from '#capabilities/source';
+import type { Disposable } from '#core/base/disposable';
 import { LiveTable } from './liveTable';
 import { openTableContent } from './tableContent';
 

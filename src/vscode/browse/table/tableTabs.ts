@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import { isRecord } from '../../../core/base/collections';
-import { DisposableOwner } from '../../../core/base/disposable';
-import type { CommandId } from '../../../manifest/commands';
-import { panels } from '../../../manifest/ids';
-import { rowContext } from '../../../protocol/tableMessages';
+import { isRecord } from '#core/base/collections';
+import { DisposableOwner } from '#core/base/disposable';
+import type { CommandId } from '#manifest/commands';
+import { panels } from '#manifest/ids';
+import { rowContext } from '#protocol/tableMessages';
 import { handleForCaller, showLostRow } from '../../shared/commandRegistry';
 import { shownSource } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';

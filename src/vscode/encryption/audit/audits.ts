@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { withGaps } from '../../../capabilities/completeness';
+import { withGaps } from '#capabilities/completeness';
 import {
   type AuditButton,
   type AuditRequest,
@@ -8,12 +8,12 @@ import {
   figuresOf,
   planAudit,
   type SavedVerdict,
-} from '../../../capabilities/encryption';
-import { isRecord } from '../../../core/base/collections';
-import type { Disposable } from '../../../core/base/disposable';
-import { commands } from '../../../manifest/commands';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import type { Level } from '../../../report/verdict';
+} from '#capabilities/encryption/index';
+import { isRecord } from '#core/base/collections';
+import type { Disposable } from '#core/base/disposable';
+import { commands } from '#manifest/commands';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { Level } from '#report/verdict';
 import type { ClusterStatus, ClusterVerdict } from '../../shared/connections/clusterStatus';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showFileDialog } from '../../shared/dialogs/fileDialog';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, indexOfBytes } from '../../../core/base/bytes';
-import { isRecord } from '../../../core/base/collections';
-import type { AtRestEnvelope, EnvelopePartName, EnvelopeProblemCode } from '../../../core/encryption/atRestEnvelope';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { numberText, shortened } from '../../../report/messageText';
+import { bytesFromText, indexOfBytes } from '#core/base/bytes';
+import { isRecord } from '#core/base/collections';
+import type { AtRestEnvelope, EnvelopePartName, EnvelopeProblemCode } from '#core/encryption/atRestEnvelope';
+import { keyText } from '#core/keyspace/keyText';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { numberText, shortened } from '#report/messageText';
 import { byteCountText, type LabelledBytes, type Tone } from './rawBytesText';
 
 const tones: Readonly<Record<EnvelopePartName, Tone>> = {

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { AuditRequest } from '../../../capabilities/encryption';
+import type { AuditRequest } from '#capabilities/encryption/index';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
 import type { Services } from '../../shared/services';
 

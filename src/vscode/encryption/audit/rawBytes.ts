@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
-import { binaryLanguage, rawBytesScheme } from '../../../manifest/ids';
-import { shortenedKey } from '../../../report/keyInput';
-import { atRevision } from '../../../report/messageText';
+import { DisposableOwner } from '#core/base/disposable';
+import { EtcdscopeError } from '#core/base/errors';
+import { keyFromPath, pathFromKey } from '#core/keyspace/keyPath';
+import { binaryLanguage, rawBytesScheme } from '#manifest/ids';
+import { shortenedKey } from '#report/keyInput';
+import { atRevision } from '#report/messageText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { withoutLinks } from '../../shared/dialogs/inertText';
 import type { Services } from '../../shared/services';

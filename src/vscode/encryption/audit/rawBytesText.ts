@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { numberText } from '../../../report/messageText';
+import { numberText } from '#report/messageText';
 
 /** Consecutive bytes of a value, and their meaning. */
 export interface LabelledBytes {

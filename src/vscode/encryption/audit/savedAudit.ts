@@ -1,7 +1,7 @@
-import type { AuditRequest } from '../../../capabilities/encryption';
-import { throwUnless } from '../../../core/base/errors';
-import { flag, list, optional, record, type ShapeType, text } from '../../../core/base/shape';
-import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
+import type { AuditRequest } from '#capabilities/encryption/index';
+import { throwUnless } from '#core/base/errors';
+import { flag, list, optional, record, type ShapeType, text } from '#core/base/shape';
+import { keyFromPath, pathFromKey } from '#core/keyspace/keyPath';
 
 /** Enough for all resources of a large cluster, with API group names of the usual length. */
 const maxPrefixes = 500;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import type { Answer } from '../../../capabilities/answer';
+import type { Answer } from '#capabilities/answer';
 import {
   type AuditButton,
   type AuditInput,
@@ -11,19 +11,19 @@ import {
   type SavedVerdict,
   type UnfinishedAudit,
   unfinishedView,
-} from '../../../capabilities/encryption';
-import { runCapability } from '../../../capabilities/runCapability';
-import type { Source } from '../../../capabilities/source';
-import { hasCode } from '../../../core/base/errors';
-import type { AuditProgress } from '../../../core/encryption/auditEncryption';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { saveSnapshot } from '../../../core/operations/saveSnapshot';
-import { openSnapshot } from '../../../core/snapshot/openSnapshot';
-import { extensionId } from '../../../manifest/ids';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import type { ReportView } from '../../../report/reportView';
-import { temporaryFolder } from '../../../sources/files/temporaryFolder';
+} from '#capabilities/encryption/index';
+import { runCapability } from '#capabilities/runCapability';
+import type { Source } from '#capabilities/source';
+import { hasCode } from '#core/base/errors';
+import type { AuditProgress } from '#core/encryption/auditEncryption';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { saveSnapshot } from '#core/operations/saveSnapshot';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import { extensionId } from '#manifest/ids';
+import { errorSentence } from '#report/errors/errorSentences';
+import type { ReportView } from '#report/reportView';
+import { temporaryFolder } from '#sources/files/temporaryFolder';
 import { connectedSource, liveStore, shownSource } from '../../shared/connections/connectedSource';
 import type { Connections } from '../../shared/connections/connection';
 import { createWindowHost } from '../../shared/runInWindow';

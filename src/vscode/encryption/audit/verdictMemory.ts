@@ -1,8 +1,8 @@
-import type { AuditFigure, SavedVerdict } from '../../../capabilities/encryption';
-import { storageNameOf } from '../../../capabilities/health/shared/savedResults';
-import { list, oneOf, optional, record, text } from '../../../core/base/shape';
-import { memoryKeys } from '../../../manifest/ids';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import type { AuditFigure, SavedVerdict } from '#capabilities/encryption/index';
+import { storageNameOf } from '#capabilities/health/shared/savedResults';
+import { list, oneOf, optional, record, text } from '#core/base/shape';
+import { memoryKeys } from '#manifest/ids';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { Memory } from '../../shared/services';
 
 /** The maximum number of figures to keep. Clusters have about a hundred resources. */

@@ -1,24 +1,24 @@
 import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { rolloutView, runningServers } from '../../../capabilities/encryption';
-import { readConfiguration } from '../../../capabilities/encryption/shared/readConfiguration';
-import { presentItems } from '../../../core/base/collections';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { configuredPrefixes } from '../../../core/encryption/configuredPrefixes';
+import { rolloutView, runningServers } from '#capabilities/encryption/index';
+import { readConfiguration } from '#capabilities/encryption/shared/readConfiguration';
+import { presentItems } from '#core/base/collections';
+import { EtcdscopeError } from '#core/base/errors';
+import { configuredPrefixes } from '#core/encryption/configuredPrefixes';
 import {
   type CreatedConfiguration,
   createEncryptionConfiguration,
   type KmsPlugin,
-} from '../../../core/encryption/createEncryptionConfiguration';
-import { allKeyNames, type EncryptionConfiguration } from '../../../core/encryption/encryptionConfiguration';
-import { countKeyUse, newestKeyUse } from '../../../core/encryption/keyUse';
-import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/localProviders';
-import { parseEncryptionConfiguration } from '../../../core/encryption/parseEncryptionConfiguration';
-import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rolloutStage';
-import { findRegistries } from '../../../core/health/findRegistries';
-import { numberText, shortened } from '../../../report/messageText';
-import { markdownOfReport } from '../../../report/writers/reportMarkdown';
+} from '#core/encryption/createEncryptionConfiguration';
+import { allKeyNames, type EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
+import { countKeyUse, newestKeyUse } from '#core/encryption/keyUse';
+import { type LocalProviderKind, localProviderKinds, localProviders } from '#core/encryption/localProviders';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import { nextRolloutFile, rolloutStage } from '#core/encryption/rolloutStage';
+import { findRegistries } from '#core/health/findRegistries';
+import { numberText, shortened } from '#report/messageText';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
 import { askResources } from '../../shared/atRest/askResources';
 import type { Connection } from '../../shared/connections/connection';

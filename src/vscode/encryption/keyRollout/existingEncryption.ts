@@ -1,10 +1,10 @@
-import { bytesFromText } from '../../../core/base/bytes';
-import { hasCode } from '../../../core/base/errors';
-import { findRegistries } from '../../../core/health/findRegistries';
-import { kubernetesFacts } from '../../../core/health/kubernetesFacts';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { walkValues } from '../../../core/keyspace/walkValues';
-import { isReadableAtRest } from '../../../core/kubernetes/atRestLabel';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { findRegistries } from '#core/health/findRegistries';
+import { kubernetesFacts } from '#core/health/kubernetesFacts';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { walkValues } from '#core/keyspace/walkValues';
+import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
 import type { Connection } from '../../shared/connections/connection';
 
 /** The names of connected clusters to which a new EncryptionConfiguration could do harm. */

@@ -8,18 +8,18 @@ import {
   type RolloutButton,
   type RolloutFacts,
   rolloutView,
-} from '../../../capabilities/encryption';
-import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/shared/readConfiguration';
-import { presentItems } from '../../../core/base/collections';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { allKeyNames } from '../../../core/encryption/encryptionConfiguration';
-import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rolloutStage';
-import { commands } from '../../../manifest/commands';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import { numberText } from '../../../report/messageText';
-import type { ReportView } from '../../../report/reportView';
-import { authorOfReport } from '../../../report/writers/reportAuthor';
+} from '#capabilities/encryption/index';
+import { readConfiguration, readHashedConfiguration } from '#capabilities/encryption/shared/readConfiguration';
+import { presentItems } from '#core/base/collections';
+import { DisposableOwner } from '#core/base/disposable';
+import { allKeyNames } from '#core/encryption/encryptionConfiguration';
+import { nextRolloutFile, rolloutStage } from '#core/encryption/rolloutStage';
+import { commands } from '#manifest/commands';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { errorSentence } from '#report/errors/errorSentences';
+import { numberText } from '#report/messageText';
+import type { ReportView } from '#report/reportView';
+import { authorOfReport } from '#report/writers/reportAuthor';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
 import { liveStore } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';

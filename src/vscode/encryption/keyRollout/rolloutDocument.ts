@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { rolloutScheme } from '../../../manifest/ids';
+import { rolloutScheme } from '#manifest/ids';
 import { documentName } from '../../shared/dialogs/inertText';
 
 /** The Markdown preview that is built into VS Code. */

@@ -1,13 +1,13 @@
-import type { RolloutFile } from '../../../capabilities/encryption';
-import { readHashedConfiguration } from '../../../capabilities/encryption/shared/readConfiguration';
-import { EtcdscopeError } from '../../../core/base/errors';
+import type { RolloutFile } from '#capabilities/encryption/index';
+import { readHashedConfiguration } from '#capabilities/encryption/shared/readConfiguration';
+import { EtcdscopeError } from '#core/base/errors';
 import {
   type EncryptionConfiguration,
   type EncryptionProvider,
   hasKey,
   keyNamesOf,
-} from '../../../core/encryption/encryptionConfiguration';
-import { namesOfKey, rolloutStage } from '../../../core/encryption/rolloutStage';
+} from '#core/encryption/encryptionConfiguration';
+import { namesOfKey, rolloutStage } from '#core/encryption/rolloutStage';
 import type { Rollout } from './rolloutMemory';
 
 /**

@@ -1,8 +1,8 @@
 import type * as vscode from 'vscode';
-import { storageNameOf } from '../../../capabilities/health/shared/savedResults';
-import { list, optional, record, text } from '../../../core/base/shape';
-import { memoryKeys } from '../../../manifest/ids';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { storageNameOf } from '#capabilities/health/shared/savedResults';
+import { list, optional, record, text } from '#core/base/shape';
+import { memoryKeys } from '#manifest/ids';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 
 /** A rollout that a user follows, possibly for days. Its progress is that of the cluster. */
 export interface Rollout {

@@ -4,18 +4,18 @@ import {
   type RolloutFacts,
   type RolloutFile,
   runningServers,
-} from '../../../capabilities/encryption';
-import { isOutage, throwIfAborted } from '../../../core/base/errors';
-import { fileVersion } from '../../../core/base/regularFile';
-import { auditEncryption } from '../../../core/encryption/auditEncryption';
-import { configuredPrefixes } from '../../../core/encryption/configuredPrefixes';
-import { currentKeyIds } from '../../../core/encryption/currentKeyIds';
-import type { EncryptionConfiguration } from '../../../core/encryption/encryptionConfiguration';
-import { followKeyUse, type KeyUseReport } from '../../../core/encryption/keyUse';
-import { parseEncryptionConfiguration } from '../../../core/encryption/parseEncryptionConfiguration';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import { findRegistries } from '../../../core/health/findRegistries';
-import { oldestRevision } from '../../../core/keyspace/oldestRevision';
+} from '#capabilities/encryption/index';
+import { isOutage, throwIfAborted } from '#core/base/errors';
+import { fileVersion } from '#core/base/regularFile';
+import { auditEncryption } from '#core/encryption/auditEncryption';
+import { configuredPrefixes } from '#core/encryption/configuredPrefixes';
+import { currentKeyIds } from '#core/encryption/currentKeyIds';
+import type { EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
+import { followKeyUse, type KeyUseReport } from '#core/encryption/keyUse';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { findRegistries } from '#core/health/findRegistries';
+import { oldestRevision } from '#core/keyspace/oldestRevision';
 import { liveStore } from '../../shared/connections/connectedSource';
 import { Poller } from '../../shared/connections/poller';
 import type { Services } from '../../shared/services';

@@ -1,7 +1,7 @@
 import { lstat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import { notWrittenSentence } from '../../../report/notWrittenSentence';
+import { notWrittenSentence } from '#report/notWrittenSentence';
 import { showErrorMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
 import { askForFile } from '../../shared/dialogs/saveText';
 import { writeKeyFile } from './writeKeyFile';

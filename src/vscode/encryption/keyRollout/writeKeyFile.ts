@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
-import { replacePrivateFile } from '../../../core/base/partialFiles';
-import { createPrivateFile } from '../../../core/base/regularFile';
+import { replacePrivateFile } from '#core/base/partialFiles';
+import { createPrivateFile } from '#core/base/regularFile';
 
 /**
  * Creates a file that only its owner can read from the moment it exists. An existing file is not changed: it may

@@ -1,7 +1,7 @@
 import { LRUCache } from 'lru-cache';
-import { type KnownMember, memberKey } from '../../../capabilities/health';
-import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { SampleHistory } from '../../../protocol/sampleHistory';
+import { type KnownMember, memberKey } from '#capabilities/health/index';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import { SampleHistory } from '#protocol/sampleHistory';
 import { Sampler } from './memberSampler';
 
 const hour = 60 * 60 * 1000;

@@ -7,20 +7,20 @@ import {
   memberText,
   parseThresholds,
   statusJson,
-} from '../../../capabilities/health';
-import { isSilence } from '../../../capabilities/silenceText';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { EtcdscopeError, hasCode } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import { collectMembers } from '../../../core/health/collectMembers';
-import type { ClusterFacts } from '../../../core/health/healthFacts';
-import { thresholdsWith } from '../../../core/health/thresholds';
-import { type CommandId, commands } from '../../../manifest/commands';
-import type { StartData } from '../../../protocol/contract';
-import { dashboard } from '../../../protocol/dashboard';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import { type DashboardView, factLabels, type SampleView } from '../../../report/membersView';
-import { shortened, textLanguage } from '../../../report/messageText';
+} from '#capabilities/health/index';
+import { isSilence } from '#capabilities/silenceText';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { collectMembers } from '#core/health/collectMembers';
+import type { ClusterFacts } from '#core/health/healthFacts';
+import { thresholdsWith } from '#core/health/thresholds';
+import { type CommandId, commands } from '#manifest/commands';
+import type { StartData } from '#protocol/contract';
+import { dashboard } from '#protocol/dashboard';
+import { errorSentence } from '#report/errors/errorSentences';
+import { type DashboardView, factLabels, type SampleView } from '#report/membersView';
+import { shortened, textLanguage } from '#report/messageText';
 import type { Connection } from '../../shared/connections/connection';
 import { resumeConnection } from '../../shared/connections/resumeConnection';
 import { showErrorMessage } from '../../shared/dialogs/dialogs';

@@ -1,10 +1,10 @@
-import { memberKey, memberName } from '../../../capabilities/health';
-import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import type { Histogram } from '../../../core/health/histogram';
-import { quantile, subtractHistograms } from '../../../core/health/histogram';
-import type { MemberMetrics } from '../../../core/health/memberMetrics';
-import { memberSpaceOf } from '../../../core/health/memberSpace';
-import { maxMembers, type SampleValues, type SampleView } from '../../../report/membersView';
+import { memberKey, memberName } from '#capabilities/health/index';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import type { Histogram } from '#core/health/histogram';
+import { quantile, subtractHistograms } from '#core/health/histogram';
+import type { MemberMetrics } from '#core/health/memberMetrics';
+import { memberSpaceOf } from '#core/health/memberSpace';
+import { maxMembers, type SampleValues, type SampleView } from '#report/membersView';
 
 /**
  * Milliseconds over which latencies and rates are measured. The time between two readings is too short for a 99th

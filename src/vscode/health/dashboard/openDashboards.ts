@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { record, text } from '../../../core/base/shape';
-import { placeOf } from '../../../report/connectionConfiguration';
+import { DisposableOwner } from '#core/base/disposable';
+import { record, text } from '#core/base/shape';
+import { placeOf } from '#report/connectionConfiguration';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import type { Services } from '../../shared/services';
 import { isConnectionTarget } from '../../shared/targets/keyTarget';

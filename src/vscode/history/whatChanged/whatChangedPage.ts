@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Answer } from '../../../capabilities/answer';
+import type { Answer } from '#capabilities/answer';
 import {
   type Outage,
   outageView,
@@ -11,29 +11,29 @@ import {
   whatChangedCapability,
   whyCapability,
   writesView,
-} from '../../../capabilities/history';
-import { knownRegistries } from '../../../capabilities/knownRegistries';
-import { parseTime } from '../../../capabilities/resolveRevision';
-import { runCapability } from '../../../capabilities/runCapability';
-import { areSameClusters } from '../../../capabilities/sameCluster';
-import type { Source } from '../../../capabilities/source';
-import { localTime } from '../../../capabilities/timeSpanTexts';
-import { emptyBytes } from '../../../core/base/bytes';
-import { hasCode } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { TimelineLine, TimelineWrite } from '../../../core/inspection/changeTimeline';
-import { keyText } from '../../../core/keyspace/keyText';
-import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
-import { commands } from '../../../manifest/commands';
-import { about, type ButtonAbout } from '../../../report/buttons';
-import { sshHosts } from '../../../report/connectionConfiguration';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import { lastSegment, prefixFromInput } from '../../../report/keyInput';
-import { numberText, shortened } from '../../../report/messageText';
-import type { ReportView } from '../../../report/reportView';
-import { jsonText } from '../../../report/writers/dataFormats';
-import { fetchLog } from '../../../sources/tunnels/fetchLog';
-import { onFirstHost } from '../../../sources/tunnels/severalHosts';
+} from '#capabilities/history/index';
+import { knownRegistries } from '#capabilities/knownRegistries';
+import { parseTime } from '#capabilities/resolveRevision';
+import { runCapability } from '#capabilities/runCapability';
+import { areSameClusters } from '#capabilities/sameCluster';
+import type { Source } from '#capabilities/source';
+import { localTime } from '#capabilities/timeSpanTexts';
+import { emptyBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import type { TimelineLine, TimelineWrite } from '#core/inspection/changeTimeline';
+import { keyText } from '#core/keyspace/keyText';
+import { readablePrefixes } from '#core/keyspace/readableKeyspace';
+import { commands } from '#manifest/commands';
+import { about, type ButtonAbout } from '#report/buttons';
+import { sshHosts } from '#report/connectionConfiguration';
+import { errorSentence } from '#report/errors/errorSentences';
+import { lastSegment, prefixFromInput } from '#report/keyInput';
+import { numberText, shortened } from '#report/messageText';
+import type { ReportView } from '#report/reportView';
+import { jsonText } from '#report/writers/dataFormats';
+import { fetchLog } from '#sources/tunnels/fetchLog';
+import { onFirstHost } from '#sources/tunnels/severalHosts';
 import { findAuditLog } from '../../shared/connections/auditLogSettings';
 import { connectedSource, otherFiles, readableParts } from '../../shared/connections/connectedSource';
 import { programTools } from '../../shared/connections/remotePrompts';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { TimelineInput } from '../../../capabilities/history';
-import { parseRevision, parseTime } from '../../../capabilities/resolveRevision';
-import { isCluster, isFile } from '../../../report/connectionConfiguration';
-import { shortened } from '../../../report/messageText';
+import type { TimelineInput } from '#capabilities/history/index';
+import { parseRevision, parseTime } from '#capabilities/resolveRevision';
+import { isCluster, isFile } from '#report/connectionConfiguration';
+import { shortened } from '#report/messageText';
 import { isSample } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';
 import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';

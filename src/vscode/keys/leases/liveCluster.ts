@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import type { ClusterSource } from '../../../capabilities/source';
+import type { ClusterSource } from '#capabilities/source';
 import { liveStore } from '../../shared/connections/connectedSource';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import type { Services } from '../../shared/services';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { errorAbout } from '../../../capabilities/errorAbout';
-import { parseTimeToLive, timeToLiveChange } from '../../../capabilities/keys';
-import { kubernetesLine } from '../../../capabilities/keys/shared/changeLines';
-import { quoted } from '../../../report/keyInput';
-import { durationText } from '../../../report/messageText';
+import { errorAbout } from '#capabilities/errorAbout';
+import { parseTimeToLive, timeToLiveChange } from '#capabilities/keys/index';
+import { kubernetesLine } from '#capabilities/keys/shared/changeLines';
+import { quoted } from '#report/keyInput';
+import { durationText } from '#report/messageText';
 import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { planRevocation } from '../../../capabilities/keys';
-import { presentItems } from '../../../core/base/collections';
-import { formatLeaseId } from '../../../core/base/keyValue';
-import type { Lease } from '../../../core/etcd/leases';
-import { shortenedKey } from '../../../report/keyInput';
-import { durationText, keysText, numberText, shortened } from '../../../report/messageText';
+import { planRevocation } from '#capabilities/keys/index';
+import { presentItems } from '#core/base/collections';
+import { formatLeaseId } from '#core/base/keyValue';
+import type { Lease } from '#core/etcd/leases';
+import { shortenedKey } from '#report/keyInput';
+import { durationText, keysText, numberText, shortened } from '#report/messageText';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/confirmChange';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../../capabilities/errorAbout';
+import { errorAbout } from '#capabilities/errorAbout';
 import {
   clientText,
   type HeldLock,
@@ -10,11 +10,11 @@ import {
   positionText,
   readClients,
   readLocks,
-} from '../../../capabilities/keys';
-import { presentItems } from '../../../core/base/collections';
-import { formatLeaseId } from '../../../core/base/keyValue';
-import { quoted, shortenedKey } from '../../../report/keyInput';
-import { durationText, firstTexts, numberText, shortened } from '../../../report/messageText';
+} from '#capabilities/keys/index';
+import { presentItems } from '#core/base/collections';
+import { formatLeaseId } from '#core/base/keyValue';
+import { quoted, shortenedKey } from '#report/keyInput';
+import { durationText, firstTexts, numberText, shortened } from '#report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';

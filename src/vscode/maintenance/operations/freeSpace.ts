@@ -7,8 +7,8 @@ import {
   forgottenFreeSpaceView,
   freeSpaceCapability,
   type PlanProgress,
-} from '../../../capabilities/maintenance';
-import { shortened } from '../../../report/messageText';
+} from '#capabilities/maintenance/index';
+import { shortened } from '#report/messageText';
 import { connectedCluster, liveStore } from '../../shared/connections/connectedSource';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import { showInputBox } from '../../shared/dialogs/dialogs';

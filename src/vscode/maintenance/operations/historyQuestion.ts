@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { type HistoryInput, historyBounds, revisionToKeep } from '../../../capabilities/maintenance';
-import { parseRevision } from '../../../capabilities/resolveRevision';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import { numberText } from '../../../report/messageText';
+import { type HistoryInput, historyBounds, revisionToKeep } from '#capabilities/maintenance/index';
+import { parseRevision } from '#capabilities/resolveRevision';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import { numberText } from '#report/messageText';
 import { showInputBox, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 
 /** Asks how much history a compaction keeps. Returns undefined if the user closes the question. */

@@ -9,10 +9,10 @@ import {
   forgottenMemberChangeView,
   memberCommand,
   type PlanProgress,
-} from '../../../capabilities/maintenance';
-import type { MemberChange } from '../../../core/operations/plan';
-import { commands } from '../../../manifest/commands';
-import { shortened } from '../../../report/messageText';
+} from '#capabilities/maintenance/index';
+import type { MemberChange } from '#core/operations/plan';
+import { commands } from '#manifest/commands';
+import { shortened } from '#report/messageText';
 import { connectedCluster, liveStore } from '../../shared/connections/connectedSource';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';

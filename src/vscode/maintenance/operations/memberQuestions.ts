@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { type ChangeFacts, changeLabel } from '../../../capabilities/maintenance';
-import { presentItems } from '../../../core/base/collections';
-import type { MemberFacts } from '../../../core/health/healthFacts';
-import type { MemberChange } from '../../../core/operations/plan';
-import { nameText } from '../../../report/messageText';
+import { type ChangeFacts, changeLabel } from '#capabilities/maintenance/index';
+import { presentItems } from '#core/base/collections';
+import type { MemberFacts } from '#core/health/healthFacts';
+import type { MemberChange } from '#core/operations/plan';
+import { nameText } from '#report/messageText';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 
 /**

@@ -9,12 +9,12 @@ import {
   type PlanChange,
   type PlanProgress,
   possibleLeaders,
-} from '../../../capabilities/maintenance';
-import { presentItems } from '../../../core/base/collections';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { memberSpaceOf } from '../../../core/health/memberSpace';
-import { bytesText, nameText, shortened } from '../../../report/messageText';
+} from '#capabilities/maintenance/index';
+import { presentItems } from '#core/base/collections';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import { memberSpaceOf } from '#core/health/memberSpace';
+import { bytesText, nameText, shortened } from '#report/messageText';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import {
   showInformationMessage,

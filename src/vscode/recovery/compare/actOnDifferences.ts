@@ -8,10 +8,10 @@ import {
   mappingFrom,
   type Side,
   unlistedText,
-} from '../../../capabilities/recovery';
-import { isInNamespace, namespaceOfKey } from '../../../core/kubernetes/registryObjects';
-import { commands } from '../../../manifest/commands';
-import { about } from '../../../report/buttons';
+} from '#capabilities/recovery/index';
+import { isInNamespace, namespaceOfKey } from '#core/kubernetes/registryObjects';
+import { commands } from '#manifest/commands';
+import { about } from '#report/buttons';
 import { saveText } from '../../shared/dialogs/saveText';
 import type { Services } from '../../shared/services';
 import type { CopyTarget } from '../../shared/targets/copyTarget';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { Answer } from '../../../capabilities/answer';
-import { valueCodec } from '../../../capabilities/encryption/shared/connectionCodec';
+import type { Answer } from '#capabilities/answer';
+import { valueCodec } from '#capabilities/encryption/shared/connectionCodec';
 import {
   type Comparison,
   type ComparisonButton,
@@ -11,8 +11,8 @@ import {
   type ListedDifference,
   limitedText,
   unlistedText,
-} from '../../../capabilities/recovery';
-import { runCapability } from '../../../capabilities/runCapability';
+} from '#capabilities/recovery/index';
+import { runCapability } from '#capabilities/runCapability';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import { withWindowHost } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { lastSegment, shortenedKey } from '../../../report/keyInput';
+import { lastSegment, shortenedKey } from '#report/keyInput';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';

@@ -15,11 +15,11 @@ import {
   selectDifferences,
   swapSides,
   undescribedRows,
-} from '../../../capabilities/recovery';
-import { throwIfUnexpected } from '../../../core/base/errors';
-import { about } from '../../../report/buttons';
-import { shownKey } from '../../../report/keyInput';
-import { keysText } from '../../../report/messageText';
+} from '#capabilities/recovery/index';
+import { throwIfUnexpected } from '#core/base/errors';
+import { about } from '#report/buttons';
+import { shownKey } from '#report/keyInput';
+import { keysText } from '#report/messageText';
 import { showQuickPick } from '../../shared/dialogs/dialogs';
 import { pickSeveral } from '../../shared/dialogs/pickSeveral';
 import { pickFilter } from '../../shared/keyPicker/keyPicker';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { textFromBytes } from '../../../core/base/bytes';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { shortened } from '../../../report/messageText';
+import { textFromBytes } from '#core/base/bytes';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { shortened } from '#report/messageText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { entryOfKey, setMessageType } from '../../shared/values/messageTypeSettings';
 

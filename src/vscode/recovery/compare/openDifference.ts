@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { ComparisonRequest, ListedDifference, Side } from '../../../capabilities/recovery';
-import { hasCode } from '../../../core/base/errors';
-import { lastSegment, shortenedKey } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
+import type { ComparisonRequest, ListedDifference, Side } from '#capabilities/recovery/index';
+import { hasCode } from '#core/base/errors';
+import { lastSegment, shortenedKey } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { revisionIn } from '../../shared/connections/revisionIn';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';

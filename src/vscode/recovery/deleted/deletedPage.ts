@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Answer } from '../../../capabilities/answer';
+import type { Answer } from '#capabilities/answer';
 import {
   type DeletedButton,
   type DeletedInput,
@@ -13,15 +13,15 @@ import {
   maxReadBytes,
   type SearchedSource,
   selectDeleted,
-} from '../../../capabilities/recovery';
-import { areSameClusters } from '../../../capabilities/sameCluster';
-import { type Source, withHeldStates } from '../../../capabilities/source';
-import { emptyBytes, equalBytes } from '../../../core/base/bytes';
-import { HeldStates } from '../../../core/keyspace/heldStates';
-import { keyText } from '../../../core/keyspace/keyText';
-import { commands } from '../../../manifest/commands';
-import { about } from '../../../report/buttons';
-import { isFile } from '../../../report/connectionConfiguration';
+} from '#capabilities/recovery/index';
+import { areSameClusters } from '#capabilities/sameCluster';
+import { type Source, withHeldStates } from '#capabilities/source';
+import { emptyBytes, equalBytes } from '#core/base/bytes';
+import { HeldStates } from '#core/keyspace/heldStates';
+import { keyText } from '#core/keyspace/keyText';
+import { commands } from '#manifest/commands';
+import { about } from '#report/buttons';
+import { isFile } from '#report/connectionConfiguration';
 import { connectedSource, isSample, otherFiles } from '../../shared/connections/connectedSource';
 import { type Connection, type Connections, isLive, isReadOnly } from '../../shared/connections/connection';
 import { chooseConnection, pickWritableConnection } from '../../shared/dialogs/chooseConnection';

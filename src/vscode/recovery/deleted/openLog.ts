@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { commands } from '../../../manifest/commands';
+import { commands } from '#manifest/commands';
 import { showQuickPick } from '../../shared/dialogs/dialogs';
 import { showFileDialog } from '../../shared/dialogs/fileDialog';
 import type { Services } from '../../shared/services';

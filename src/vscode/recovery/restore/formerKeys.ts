@@ -1,13 +1,13 @@
 /** Comparisons that find what can be restored: the former keys of rows in the tree. */
 
 import * as l10n from '@vscode/l10n';
-import { knownRegistries } from '../../../capabilities/knownRegistries';
-import type { ComparedPart, ComparisonRequest } from '../../../capabilities/recovery';
-import { emptyBytes } from '../../../core/base/bytes';
-import { unitedSpans } from '../../../core/keyspace/limitedReader';
-import { sharedPrefixLength } from '../../../core/keyspace/spans';
-import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { knownRegistries } from '#capabilities/knownRegistries';
+import type { ComparedPart, ComparisonRequest } from '#capabilities/recovery/index';
+import { emptyBytes } from '#core/base/bytes';
+import { unitedSpans } from '#core/keyspace/limitedReader';
+import { sharedPrefixLength } from '#core/keyspace/spans';
+import { namespaceOfKey } from '#core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { shownSource } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';
 import { pickWritableConnection } from '../../shared/dialogs/chooseConnection';

@@ -10,14 +10,14 @@ import {
   type RestoredObjects,
   restoredObjects,
   settlingTime,
-} from '../../../capabilities/recovery';
-import { presentItems } from '../../../core/base/collections';
-import { DisposableStore } from '../../../core/base/disposable';
-import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
-import type { AppliedChange } from '../../../core/writes/applyChanges';
-import type { RestorationCheck } from '../../../core/writes/checkRestored';
-import { quoted } from '../../../report/keyInput';
-import { keysText } from '../../../report/messageText';
+} from '#capabilities/recovery/index';
+import { presentItems } from '#core/base/collections';
+import { DisposableStore } from '#core/base/disposable';
+import { EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
+import type { AppliedChange } from '#core/writes/applyChanges';
+import type { RestorationCheck } from '#core/writes/checkRestored';
+import { quoted } from '#report/keyInput';
+import { keysText } from '#report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { liveStore } from '../../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

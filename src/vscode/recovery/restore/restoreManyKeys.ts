@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { withoutOwnerText } from '../../../capabilities/keys/shared/omittedObjects';
+import { withoutOwnerText } from '#capabilities/keys/shared/omittedObjects';
 import {
   adoptPrefixes,
   bulkRestoration,
   type ComparedKeys,
   type ComparisonRequest,
-} from '../../../capabilities/recovery';
-import { withHeldStates } from '../../../capabilities/source';
-import { isOutage } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyRange';
-import { keysText } from '../../../report/messageText';
+} from '#capabilities/recovery/index';
+import { withHeldStates } from '#capabilities/source';
+import { isOutage } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import { keysText } from '#report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import { showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';

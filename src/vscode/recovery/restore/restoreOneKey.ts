@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { errorAbout } from '../../../capabilities/errorAbout';
-import { changeLine } from '../../../capabilities/keys/shared/changeLines';
+import { errorAbout } from '#capabilities/errorAbout';
+import { changeLine } from '#capabilities/keys/shared/changeLines';
 import {
   adoptPrefixes,
   type ComparisonRequest,
@@ -8,11 +8,11 @@ import {
   type ListedDifference,
   readFormerState,
   singleRestoration,
-} from '../../../capabilities/recovery';
-import { withHeldStates } from '../../../capabilities/source';
-import { emptyBytes } from '../../../core/base/bytes';
-import { differenceOf } from '../../../core/keyspace/compareKeyspaces';
-import { commands } from '../../../manifest/commands';
+} from '#capabilities/recovery/index';
+import { withHeldStates } from '#capabilities/source';
+import { emptyBytes } from '#core/base/bytes';
+import { differenceOf } from '#core/keyspace/compareKeyspaces';
+import { commands } from '#manifest/commands';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';

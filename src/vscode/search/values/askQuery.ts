@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { presentItems } from '../../../core/base/collections';
-import { parseFieldQuery, type ValueQuery } from '../../../core/kubernetes/valueQuery';
-import { keysText } from '../../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import { parseFieldQuery, type ValueQuery } from '#core/kubernetes/valueQuery';
+import { keysText } from '#report/messageText';
 import { createQuickPick } from '../../shared/dialogs/dialogs';
 
 interface QueryItem extends vscode.QuickPickItem {

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { replacementChange } from '../../../capabilities/search';
-import { skippedSentences } from '../../../capabilities/search/shared/skippedValues';
-import { hexFromBytes } from '../../../core/base/bytes';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { Rewrite } from '../../../core/writes/rewriteValues';
-import { keysText, shortened } from '../../../report/messageText';
+import { replacementChange } from '#capabilities/search/index';
+import { skippedSentences } from '#capabilities/search/shared/skippedValues';
+import { hexFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { Rewrite } from '#core/writes/rewriteValues';
+import { keysText, shortened } from '#report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';
 import { showInformationMessage, showInputBox, withCancellableProgress } from '../../shared/dialogs/dialogs';

@@ -1,10 +1,10 @@
-import { compareBytes, equalBytes, hexFromBytes } from '../../../core/base/bytes';
-import { firstNotBefore } from '../../../core/base/collections';
-import type { Disposable } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
-import { type EtcdscopeError, hasCode, throwIfUnexpected } from '../../../core/base/errors';
-import type { FoundValue, SearchValuesOptions, ValuesProgress } from '../../../core/inspection/searchValues';
-import type { ValueQuery } from '../../../core/kubernetes/valueQuery';
+import { compareBytes, equalBytes, hexFromBytes } from '#core/base/bytes';
+import { firstNotBefore } from '#core/base/collections';
+import type { Disposable } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { type EtcdscopeError, hasCode, throwIfUnexpected } from '#core/base/errors';
+import type { FoundValue, SearchValuesOptions, ValuesProgress } from '#core/inspection/searchValues';
+import type { ValueQuery } from '#core/kubernetes/valueQuery';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 
 export interface SearchRequest {

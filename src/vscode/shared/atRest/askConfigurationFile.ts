@@ -1,10 +1,10 @@
 import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { readKeyFile } from '../../../capabilities/encryption/shared/readConfiguration';
-import { presentItems } from '../../../core/base/collections';
-import { isConfigurationError } from '../../../core/encryption/configurationError';
-import { errorSentence } from '../../../report/errors/errorSentences';
+import { readKeyFile } from '#capabilities/encryption/shared/readConfiguration';
+import { presentItems } from '#core/base/collections';
+import { isConfigurationError } from '#core/encryption/configurationError';
+import { errorSentence } from '#report/errors/errorSentences';
 import { showErrorMessage, showQuickPick } from '../dialogs/dialogs';
 import { showFileDialog } from '../dialogs/fileDialog';
 import { findConfigurations } from './foundConfigurations';

@@ -1,6 +1,6 @@
-import type { AtRestValues } from '../../../capabilities/encryption/shared/atRestValues';
-import { DisposableStore } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
+import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
+import { DisposableStore } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
 import { onFirstUse } from '../commandRegistry';
 import type { Connections } from '../connections/connection';
 import type { Log } from '../log';
@@ -11,7 +11,7 @@ export function createAtRestValues(services: { readonly connections: Connections
   const changes = disposables.add(new Emitter<string>());
   const create = async () => {
     const [{ ConnectionVaults }, { watchFile }] = await Promise.all([
-      import('../../../capabilities/encryption/shared'),
+      import('#capabilities/encryption/shared/index'),
       import('../afterActivation'),
     ]);
     return new ConnectionVaults({ ...services, watchFile }, id => changes.fire(id));

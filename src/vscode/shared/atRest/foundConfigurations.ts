@@ -1,9 +1,9 @@
 import { stat } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { parse } from 'yaml';
-import { presentItems } from '../../../core/base/collections';
-import { readTextFile } from '../../../core/base/textFile';
-import { type JsonValue, listAt, textAt } from '../../../core/kubernetes/json';
+import { presentItems } from '#core/base/collections';
+import { readTextFile } from '#core/base/textFile';
+import { type JsonValue, listAt, textAt } from '#core/kubernetes/json';
 
 export interface FoundConfiguration {
   readonly file: string;

@@ -1,4 +1,4 @@
-import { Emitter } from '../../../core/base/emitter';
+import { Emitter } from '#core/base/emitter';
 
 /** The Secrets that an audit has found in plaintext. */
 export interface PlaintextFindings {

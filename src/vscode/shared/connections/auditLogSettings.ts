@@ -1,6 +1,6 @@
 /** The audit logs that the user has opened for each connection. They are forgotten with the window. */
 import { LRUCache } from 'lru-cache';
-import type { RunContext } from '../../../capabilities/capability';
+import type { RunContext } from '#capabilities/capability';
 
 const maxConnections = 100;
 const opened = new LRUCache<string, readonly string[]>({ max: maxConnections });
@@ -15,5 +15,5 @@ export async function findAuditLog(
   signal = new AbortController().signal,
 ): Promise<RunContext['auditLog']> {
   const paths = opened.get(connectionId);
-  return paths && (await import('../../../sources/diagnostics')).openAuditLog(paths, signal);
+  return paths && (await import('#sources/diagnostics/index')).openAuditLog(paths, signal);
 }

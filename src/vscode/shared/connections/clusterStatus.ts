@@ -7,22 +7,22 @@ import {
   type ClusterSummary,
   isAboutAvailability,
   summaryOfCluster,
-} from '../../../capabilities/health/shared/clusterSummary';
+} from '#capabilities/health/shared/clusterSummary';
 import {
   type ResultsOfCluster,
   resultsOf,
   type SavedCheck,
   type SavedSubject,
   withResult,
-} from '../../../capabilities/health/shared/savedResults';
-import { presentItems } from '../../../core/base/collections';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
-import { commands } from '../../../manifest/commands';
-import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
-import { errorSummary } from '../../../report/errors/errorSentences';
-import { ageText, firstTexts, numberText, shortened, textLanguage } from '../../../report/messageText';
-import { timeText } from '../../../report/timeText';
+} from '#capabilities/health/shared/savedResults';
+import { presentItems } from '#core/base/collections';
+import { DisposableOwner } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { commands } from '#manifest/commands';
+import { type ConnectionConfiguration, isCluster } from '#report/connectionConfiguration';
+import { errorSummary } from '#report/errors/errorSentences';
+import { ageText, firstTexts, numberText, shortened, textLanguage } from '#report/messageText';
+import { timeText } from '#report/timeText';
 import { commandLink } from '../dialogs/commandLink';
 import { StatusBarEntry } from '../dialogs/dialogs';
 import { appendPlainText } from '../dialogs/inertText';

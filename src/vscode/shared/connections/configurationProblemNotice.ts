@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { commands } from '../../../manifest/commands';
-import { connectionColors } from '../../../report/connectionConfiguration';
-import { numberText, shortened } from '../../../report/messageText';
-import type { ConfigurationProblem } from '../../../sources/settings/connectionEntry';
-import type { ParsedConnections } from '../../../sources/settings/parseConnections';
+import { commands } from '#manifest/commands';
+import { connectionColors } from '#report/connectionConfiguration';
+import { numberText, shortened } from '#report/messageText';
+import type { ConfigurationProblem } from '#sources/settings/connectionEntry';
+import type { ParsedConnections } from '#sources/settings/parseConnections';
 import { offerCommands, showWarningMessage } from '../dialogs/dialogs';
 
 /** Reports problems in the setting when there are new ones, with a button that opens the settings. */

@@ -4,12 +4,12 @@
  */
 
 import { basename } from 'node:path';
-import { type ClusterSource, type FileSource, type Source, sourceAt } from '../../../capabilities/source';
-import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { Span } from '../../../core/keyspace/spans';
-import { sampleFiles } from '../../../manifest/ids';
+import { type ClusterSource, type FileSource, type Source, sourceAt } from '#capabilities/source';
+import { EtcdscopeError } from '#core/base/errors';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { Span } from '#core/keyspace/spans';
+import { sampleFiles } from '#manifest/ids';
 import type { Connections } from './connection';
 
 /** Returns the source of a connection, at its current revision. */

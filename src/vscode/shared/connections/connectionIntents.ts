@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import { isRecord } from '../../../core/base/collections';
+import { isRecord } from '#core/base/collections';
 import type { Connection, ConnectionIntent } from './connection';
 
 const memoryKey = 'connectionIntents';

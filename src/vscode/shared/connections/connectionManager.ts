@@ -1,11 +1,11 @@
-import { type Protection, refuseIfReadOnly, withProtection } from '../../../capabilities/protection';
-import { type Disposable, toDisposable } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
-import { EtcdscopeError, hasCode, throwIfUnanswered } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { type ConnectionConfiguration, placeOf } from '../../../report/connectionConfiguration';
-import type { OpenConnection } from '../../../sources/openedConnection';
+import { type Protection, refuseIfReadOnly, withProtection } from '#capabilities/protection';
+import { type Disposable, toDisposable } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { EtcdscopeError, hasCode, throwIfUnanswered } from '#core/base/errors';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { type ConnectionConfiguration, placeOf } from '#report/connectionConfiguration';
+import type { OpenConnection } from '#sources/openedConnection';
 import type { Connection, ConnectionIntent, Connections, ConnectOptions } from './connection';
 import { ConnectionSession, type SessionListener } from './connectionSession';
 import { Poller } from './poller';
@@ -184,7 +184,7 @@ export class ConnectionManager implements Connections, Disposable {
       return;
     }
     // The warnings of a write require the prefixes of the API servers.
-    const { knownRegistries } = await import('../../../capabilities/knownRegistries');
+    const { knownRegistries } = await import('#capabilities/knownRegistries');
     await knownRegistries(reader).catch(throwIfUnanswered);
     if (!isAskedLater) {
       await this.allowChanges(id);

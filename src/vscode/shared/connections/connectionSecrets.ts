@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
-import { presentItems } from '../../../core/base/collections';
-import { type ConnectionConfiguration, sshHosts } from '../../../report/connectionConfiguration';
+import { presentItems } from '#core/base/collections';
+import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
 
 /**
  * `consent` is the user's permission to send the password without TLS. `neverSave` means that the user does not want to

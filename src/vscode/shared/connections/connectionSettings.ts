@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
-import { isRecord } from '../../../core/base/collections';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { settings } from '../../../manifest/ids';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { makeConnectionId, type ParsedConnections, parseConnections } from '../../../sources/settings/parseConnections';
+import { isRecord } from '#core/base/collections';
+import { DisposableOwner } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { EtcdscopeError } from '#core/base/errors';
+import { settings } from '#manifest/ids';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { makeConnectionId, type ParsedConnections, parseConnections } from '#sources/settings/parseConnections';
 
 /** The fields of a connection that can be changed. Fields that are present but undefined are removed. */
 export type ConnectionPatch = Partial<Omit<ConnectionConfiguration, 'id'>>;

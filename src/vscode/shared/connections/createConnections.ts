@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { contextKeys } from '../../../manifest/ids';
-import { isCluster } from '../../../report/connectionConfiguration';
-import type { OpenConnection } from '../../../sources/openedConnection';
-import type { ParsedConnections } from '../../../sources/settings/parseConnections';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { contextKeys } from '#manifest/ids';
+import { isCluster } from '#report/connectionConfiguration';
+import type { OpenConnection } from '#sources/openedConnection';
+import type { ParsedConnections } from '#sources/settings/parseConnections';
 import { setContext, showError } from '../commandRegistry';
 import type { Log } from '../log';
 import type { ConfigurationProblemNotice } from './configurationProblemNotice';

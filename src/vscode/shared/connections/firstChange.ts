@@ -1,12 +1,12 @@
 /** A new connection to the etcd of Kubernetes changes nothing until the user has allowed it once. */
 
 import * as l10n from '@vscode/l10n';
-import { storesKubernetes } from '../../../capabilities/knownRegistries';
-import { getOrCreate } from '../../../core/base/collections';
-import { EtcdscopeError } from '../../../core/base/errors';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { quotedText } from '../../../report/messageText';
+import { storesKubernetes } from '#capabilities/knownRegistries';
+import { getOrCreate } from '#core/base/collections';
+import { EtcdscopeError } from '#core/base/errors';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { quotedText } from '#report/messageText';
 import { setStatusBarMessage, showWarningMessage } from '../dialogs/dialogs';
 import type { ConnectionSettings } from './connectionSettings';
 

@@ -1,4 +1,4 @@
-import type { Disposable } from '../../../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 import type { Connections } from './connection';
 
 /** Keeps the conditions of a changing set of connections up to date. */

@@ -1,5 +1,5 @@
-import type { Disposable } from '../../../core/base/disposable';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
+import type { Disposable } from '#core/base/disposable';
+import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { Connection, Connections } from './connection';
 
 /** Calls a function once for each cluster that is connected, now or later. Its listeners end with the store. */

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import { readNoteContent, writeNoteContent } from '../../../core/base/workNotes';
+import { readNoteContent, writeNoteContent } from '#core/base/workNotes';
 
 /**
  * Returns an id of the machine whose settings have the connections of this window. A host name cannot be that id: it

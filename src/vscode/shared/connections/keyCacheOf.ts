@@ -1,6 +1,6 @@
-import { getOrCreate } from '../../../core/base/collections';
-import { KeyCache } from '../../../core/keyspace/keyCache';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { getOrCreate } from '#core/base/collections';
+import { KeyCache } from '#core/keyspace/keyCache';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 
 /**
  * The cache of each reader. A connection gets a new reader each time that it connects, also after a restore, so the

@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
-import { openEtcd } from '../../../core/etcd/openEtcd';
-import { createOpenConnection } from '../../../sources/openConnection';
-import type { OpenConnection } from '../../../sources/openedConnection';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { createOpenConnection } from '#sources/openConnection';
+import type { OpenConnection } from '#sources/openedConnection';
 import type { Log } from '../log';
 import { callTimeoutSeconds } from '../settings';
 import type { ConnectionSecrets } from './connectionSecrets';

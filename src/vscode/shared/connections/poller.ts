@@ -1,4 +1,4 @@
-import type { Disposable } from '../../../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 
 export interface PollerOptions {
   /** Never rejects. Ends soon after the signal fires. */

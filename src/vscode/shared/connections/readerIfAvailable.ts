@@ -1,4 +1,4 @@
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { Connection } from './connection';
 
 /**

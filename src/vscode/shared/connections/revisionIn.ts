@@ -1,4 +1,4 @@
-import { revisionText } from '../../../report/revisionText';
+import { revisionText } from '#report/revisionText';
 import type { Connection } from './connection';
 
 /** Formats a revision of a connection. Those of a write-ahead log can be estimates, and are marked then. */

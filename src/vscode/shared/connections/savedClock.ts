@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
-import { isRecord } from '../../../core/base/collections';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import type { OpenedConnection } from '../../../sources/openedConnection';
+import { isRecord } from '#core/base/collections';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { OpenedConnection } from '#sources/openedConnection';
 import { Poller } from './poller';
 import { markFrom, saveMark } from './savedMark';
 

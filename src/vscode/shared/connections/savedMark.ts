@@ -1,5 +1,5 @@
-import { isRecord } from '../../../core/base/collections';
-import type { HistoryMark } from '../../../core/etcd/historyMark';
+import { isRecord } from '#core/base/collections';
+import type { HistoryMark } from '#core/etcd/historyMark';
 
 /** Returns a mark as JSON, so that a later window can check that the cluster still has the same history. */
 export function saveMark(mark: HistoryMark): Readonly<Record<string, string>> {

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { Limiter } from '../../../core/base/concurrency';
-import { isUnencrypted } from '../../../core/base/localAddresses';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import type { SecretRequest } from '../../../sources/openConnection';
-import type { SecretKind } from '../../../sources/openedConnection';
+import { Limiter } from '#core/base/concurrency';
+import { isUnencrypted } from '#core/base/localAddresses';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { SecretRequest } from '#sources/openConnection';
+import type { SecretKind } from '#sources/openedConnection';
 import { confirmDanger } from '../dialogs/confirmation';
 import { showInformationMessage, showInputBox } from '../dialogs/dialogs';
 import type { ConnectionSecrets } from './connectionSecrets';

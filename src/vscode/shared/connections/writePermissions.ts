@@ -1,6 +1,6 @@
-import { EtcdscopeError } from '../../../core/base/errors';
-import type { KeyRange } from '../../../core/base/keyRange';
-import { keyText } from '../../../core/keyspace/keyText';
+import { EtcdscopeError } from '#core/base/errors';
+import type { KeyRange } from '#core/base/keyRange';
+import { keyText } from '#core/keyspace/keyText';
 import type { Connection, Connections } from './connection';
 
 /**

@@ -1,16 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { historyStart, withTime } from '../../../capabilities/history/shared/historyStart';
-import {
-  parseRevision,
-  parseTime,
-  type ResolvedRevision,
-  resolveRevision,
-} from '../../../capabilities/resolveRevision';
-import { timesSince } from '../../../capabilities/revisionTimes';
-import { momentText } from '../../../capabilities/timeSpanTexts';
-import { hasCode, throwUnless } from '../../../core/base/errors';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import { numberText, shortened } from '../../../report/messageText';
+import { historyStart, withTime } from '#capabilities/history/shared/historyStart';
+import { parseRevision, parseTime, type ResolvedRevision, resolveRevision } from '#capabilities/resolveRevision';
+import { timesSince } from '#capabilities/revisionTimes';
+import { momentText } from '#capabilities/timeSpanTexts';
+import { hasCode, throwUnless } from '#core/base/errors';
+import { errorSentence } from '#report/errors/errorSentences';
+import { numberText, shortened } from '#report/messageText';
 import { connectedSource } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
 import { showInformationMessage, showInputBox, withCancellableProgress } from './dialogs';

@@ -8,7 +8,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
-import type { Disposable } from '../../../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 import { withoutIcons, withoutLinks } from './inertText';
 
 /** For the texts of input boxes, where VS Code renders links and icons (vscode: quickInputUtils.ts). */

@@ -4,7 +4,7 @@
  */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { shortened } from '../../../report/messageText';
+import { shortened } from '#report/messageText';
 import { showErrorMessage } from './dialogs';
 
 type FileDialog = (

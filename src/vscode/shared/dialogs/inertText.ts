@@ -1,5 +1,5 @@
 import type { MarkdownString } from 'vscode';
-import { shortened } from '../../../report/messageText';
+import { shortened } from '#report/messageText';
 
 /**
  * Neutralizes text from a cluster, a file or a server for places where VS Code renders markup. This is not necessary

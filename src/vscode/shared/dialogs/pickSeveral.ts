@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import { DisposableStore } from '../../../core/base/disposable';
+import { DisposableStore } from '#core/base/disposable';
 import { createQuickPick } from './dialogs';
 
 export interface SeveralQuestion {

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { AnswerFormat } from '../../../capabilities/answer';
-import type { AnyReport } from '../../../report/reportView';
-import { htmlOfReport } from '../../../report/writers/reportHtml';
-import { markdownOfReport } from '../../../report/writers/reportMarkdown';
+import type { AnswerFormat } from '#capabilities/answer';
+import type { AnyReport } from '#report/reportView';
+import { htmlOfReport } from '#report/writers/reportHtml';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
 import { showQuickPick } from './dialogs';
 import { type SaveQuestion, saveText } from './saveText';
 

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../core/base/bytes';
-import { replacePrivateFile } from '../../../core/base/partialFiles';
-import { shortened } from '../../../report/messageText';
-import { notWrittenSentence } from '../../../report/notWrittenSentence';
+import { bytesFromText } from '#core/base/bytes';
+import { replacePrivateFile } from '#core/base/partialFiles';
+import { shortened } from '#report/messageText';
+import { notWrittenSentence } from '#report/notWrittenSentence';
 import { showInformationMessage } from './dialogs';
 import { showFileDialog } from './fileDialog';
 import { openInBrowser } from './openInBrowser';

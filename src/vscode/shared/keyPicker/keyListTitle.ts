@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { Disposable } from '../../../core/base/disposable';
-import { durationText } from '../../../report/messageText';
+import type { Disposable } from '#core/base/disposable';
+import { durationText } from '#report/messageText';
 
 /** Milliseconds. Less is no older than the answer of a distant cluster. */
 const minAge = 2000;

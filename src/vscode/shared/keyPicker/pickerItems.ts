@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { bytesFromText, equalBytes } from '../../../core/base/bytes';
-import { presentItems } from '../../../core/base/collections';
-import { delimiterAtEnd, delimitersFrom, parentOf } from '../../../core/keyspace/delimiters';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { LevelChild } from '../../../core/keyspace/levelChild';
-import { listLevel } from '../../../core/keyspace/listLevel';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { describeRegistryKey, registryOfKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
-import { prefixFromInput } from '../../../report/keyInput';
-import { keysText, shortened } from '../../../report/messageText';
+import { bytesFromText, equalBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { delimiterAtEnd, delimitersFrom, parentOf } from '#core/keyspace/delimiters';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import type { LevelChild } from '#core/keyspace/levelChild';
+import { listLevel } from '#core/keyspace/listLevel';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { describeRegistryKey, registryOfKey, registryPrefixes } from '#core/kubernetes/registryPath';
+import { prefixFromInput } from '#report/keyInput';
+import { keysText, shortened } from '#report/messageText';
 import { appearanceOfDirectory, appearanceOfKey } from '../targets/keyAppearance';
 
 /** A row of the key picker. One without these fields only shows information. */

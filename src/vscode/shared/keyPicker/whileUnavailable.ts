@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isOutage } from '../../../core/base/errors';
+import { isOutage } from '#core/base/errors';
 import type { Connections } from '../connections/connection';
 
 /** Milliseconds between attempts, and their number: a list can be left open for days. */

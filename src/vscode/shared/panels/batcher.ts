@@ -1,4 +1,4 @@
-import type { Disposable } from '../../../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 
 export interface BatcherOptions {
   /** The minimum number of milliseconds between the starts of two runs. */

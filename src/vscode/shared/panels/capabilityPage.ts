@@ -1,10 +1,10 @@
-import type { Answer } from '../../../capabilities/answer';
-import type { Capability } from '../../../capabilities/capability';
-import type { SavedSubject } from '../../../capabilities/health/shared/savedResults';
-import { currentStore, type Source } from '../../../capabilities/source';
-import type { Button } from '../../../report/buttons';
-import { isCluster } from '../../../report/connectionConfiguration';
-import { shortened } from '../../../report/messageText';
+import type { Answer } from '#capabilities/answer';
+import type { Capability } from '#capabilities/capability';
+import type { SavedSubject } from '#capabilities/health/shared/savedResults';
+import { currentStore, type Source } from '#capabilities/source';
+import type { Button } from '#report/buttons';
+import { isCluster } from '#report/connectionConfiguration';
+import { shortened } from '#report/messageText';
 import { connectedCluster, shownSource } from '../connections/connectedSource';
 import { keyCacheOf } from '../connections/keyCacheOf';
 import { chooseConnection } from '../dialogs/chooseConnection';

@@ -2,12 +2,12 @@
 
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import type { ChangeOutcome } from '../../../capabilities/clusterChange';
-import { type ChangeButton, type ChangeRun, isPlanTooOld } from '../../../capabilities/longChange';
-import type { Disposable } from '../../../core/base/disposable';
-import type { Button } from '../../../report/buttons';
-import { shortened } from '../../../report/messageText';
-import type { ReportView } from '../../../report/reportView';
+import type { ChangeOutcome } from '#capabilities/clusterChange';
+import { type ChangeButton, type ChangeRun, isPlanTooOld } from '#capabilities/longChange';
+import type { Disposable } from '#core/base/disposable';
+import type { Button } from '#report/buttons';
+import { shortened } from '#report/messageText';
+import type { ReportView } from '#report/reportView';
 import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import { isConnectionTarget } from '../targets/keyTarget';

@@ -1,7 +1,7 @@
 /** What makes one History of the changes of a cluster or a prefix, the revisions of a key, and the deleted keys. */
 import * as l10n from '@vscode/l10n';
-import { about, type TaskTarget } from '../../../report/buttons';
-import type { ReportView } from '../../../report/reportView';
+import { about, type TaskTarget } from '#report/buttons';
+import type { ReportView } from '#report/reportView';
 
 /** A key, a prefix, or neither for the whole keyspace. */
 export type HistoryScope = Pick<TaskTarget, 'key' | 'prefix'>;

@@ -1,5 +1,5 @@
-import { about, type Button, type ReportButton } from '../../../report/buttons';
-import type { ReportArea, ReportView } from '../../../report/reportView';
+import { about, type Button, type ReportButton } from '#report/buttons';
+import type { ReportArea, ReportView } from '#report/reportView';
 
 /**
  * The buttons of a report that a page shows. A page names a button by an id, and is not trusted with any other. A

@@ -1,5 +1,5 @@
-import { serializeStartData, startDataId } from '../../../protocol/contract';
-import { escapedHtml } from '../../../report/messageText';
+import { serializeStartData, startDataId } from '#protocol/contract';
+import { escapedHtml } from '#report/messageText';
 
 export interface PanelPage {
   /** URLs as the panel sees them. */

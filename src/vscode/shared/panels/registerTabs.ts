@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { isRecord } from '../../../core/base/collections';
-import type { Disposable } from '../../../core/base/disposable';
-import type { CommandName } from '../../../manifest/commands';
-import { panels } from '../../../manifest/ids';
-import type { Button } from '../../../report/buttons';
-import { shortened } from '../../../report/messageText';
+import { isRecord } from '#core/base/collections';
+import type { Disposable } from '#core/base/disposable';
+import type { CommandName } from '#manifest/commands';
+import { panels } from '#manifest/ids';
+import type { Button } from '#report/buttons';
+import { shortened } from '#report/messageText';
 import { onFirstUse, registerCommands } from '../commandRegistry';
 import { showInformationMessage } from '../dialogs/dialogs';
 import type { Services } from '../services';

@@ -1,17 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { AnswerFormat } from '../../../capabilities/answer';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
-import { hasCode } from '../../../core/base/errors';
-import { count, optional, record, text } from '../../../core/base/shape';
-import { visibleText } from '../../../core/base/visibleText';
-import type { StartData } from '../../../protocol/contract';
-import { maxCopiedText, report } from '../../../protocol/report';
-import { type Button, isTaskButton, type ReportButton } from '../../../report/buttons';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import { shortened, textLanguage } from '../../../report/messageText';
+import type { AnswerFormat } from '#capabilities/answer';
+import { DisposableOwner } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { hasCode } from '#core/base/errors';
+import { count, optional, record, text } from '#core/base/shape';
+import { visibleText } from '#core/base/visibleText';
+import type { StartData } from '#protocol/contract';
+import { maxCopiedText, report } from '#protocol/report';
+import { type Button, isTaskButton, type ReportButton } from '#report/buttons';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { errorSentence } from '#report/errors/errorSentences';
+import { shortened, textLanguage } from '#report/messageText';
 import {
   type AnyReport,
   againAction,
@@ -20,9 +20,9 @@ import {
   type ListPage,
   type ListQuery,
   type ReportView,
-} from '../../../report/reportView';
-import { dateTimeText } from '../../../report/timeText';
-import { unconfirmed } from '../../../report/verdict';
+} from '#report/reportView';
+import { dateTimeText } from '#report/timeText';
+import { unconfirmed } from '#report/verdict';
 import { showError } from '../commandRegistry';
 import { saveReport } from '../dialogs/saveReport';
 import type { Services } from '../services';

@@ -6,10 +6,10 @@
  * open stays in its tab. A new page goes to the tab that has asked for it, otherwise to the oldest one.
  */
 import * as vscode from 'vscode';
-import { isRecord } from '../../../core/base/collections';
-import { commands } from '../../../manifest/commands';
-import { panels } from '../../../manifest/ids';
-import { moveAsideMessage, navigateMessage, type PagePlace } from '../../../protocol/navigation';
+import { isRecord } from '#core/base/collections';
+import { commands } from '#manifest/commands';
+import { panels } from '#manifest/ids';
+import { moveAsideMessage, navigateMessage, type PagePlace } from '#protocol/navigation';
 import type { Services } from '../services';
 import { openTabs } from './openTabs';
 import { isPageName, listPages, navigationOf, type PanelName, pageList, pageTitle } from './pageList';

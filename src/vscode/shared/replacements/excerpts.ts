@@ -1,4 +1,4 @@
-import { copiedText } from '../../../core/base/memory';
+import { copiedText } from '#core/base/memory';
 import type { ReplacedValue } from './replaceInValue';
 
 /** A place that changes, with the rest of its line. All parts are short. */

@@ -1,15 +1,15 @@
-import type { KeyGroup, SkippedValues, SkipReason } from '../../../capabilities/search/shared/skippedValues';
-import { hexFromBytes } from '../../../core/base/bytes';
-import { yieldIfDue } from '../../../core/base/eventLoop';
-import { prefixRange } from '../../../core/base/keyRange';
-import type { CallOptions, KeyValue } from '../../../core/base/keyValue';
-import { RawFilter } from '../../../core/inspection/rawFilter';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { MessageTypeOf } from '../../../core/kubernetes/messageType';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { pagesBelow, readPages } from '../../../core/writes/keyPages';
-import type { CopyRewrite } from '../../../core/writes/moveKeys';
-import type { RewriteRequest } from '../../../core/writes/rewriteValues';
+import type { KeyGroup, SkippedValues, SkipReason } from '#capabilities/search/shared/skippedValues';
+import { hexFromBytes } from '#core/base/bytes';
+import { yieldIfDue } from '#core/base/eventLoop';
+import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions, KeyValue } from '#core/base/keyValue';
+import { RawFilter } from '#core/inspection/rawFilter';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { MessageTypeOf } from '#core/kubernetes/messageType';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { pagesBelow, readPages } from '#core/writes/keyPages';
+import type { CopyRewrite } from '#core/writes/moveKeys';
+import type { RewriteRequest } from '#core/writes/rewriteValues';
 import { type Excerpt, excerptsOf } from './excerpts';
 import { type ReplacedValue, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
 

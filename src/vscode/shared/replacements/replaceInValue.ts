@@ -2,37 +2,37 @@
  * The only place where a text is replaced in a value: turns the value into the text that its document shows, and back.
  */
 
-import type { SkipReason } from '../../../capabilities/search/shared/skippedValues';
+import type { SkipReason } from '#capabilities/search/shared/skippedValues';
 import {
   chooseEditMode,
   type EditMode,
   isKubernetesObject,
   type ObjectForm,
-} from '../../../capabilities/values/shared/documentFormat';
-import { encodeDocument } from '../../../capabilities/values/shared/encodeDocument';
-import { bytesFromText, equalBytes, textFromBytes } from '../../../core/base/bytes';
-import { throwUnless } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { startsOfLines } from '../../../core/base/textLines';
-import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
-import { isCompressedObject } from '../../../core/kubernetes/compressedStorage';
-import { copiedNames } from '../../../core/kubernetes/copiedNames';
-import type { DecodedValue, LayerKind } from '../../../core/kubernetes/decodedValue';
-import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { isEditError } from '../../../core/kubernetes/editError';
-import type { MessageText } from '../../../core/kubernetes/messageDocument';
-import type { MessageType, MessageTypeOf } from '../../../core/kubernetes/messageType';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { containsSecretObject, isSecretByName, isSecretObject } from '../../../core/kubernetes/secretObjects';
+} from '#capabilities/values/shared/documentFormat';
+import { encodeDocument } from '#capabilities/values/shared/encodeDocument';
+import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
+import { throwUnless } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import { startsOfLines } from '#core/base/textLines';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { isCompressedObject } from '#core/kubernetes/compressedStorage';
+import { copiedNames } from '#core/kubernetes/copiedNames';
+import type { DecodedValue, LayerKind } from '#core/kubernetes/decodedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isEditError } from '#core/kubernetes/editError';
+import type { MessageText } from '#core/kubernetes/messageDocument';
+import type { MessageType, MessageTypeOf } from '#core/kubernetes/messageType';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { containsSecretObject, isSecretByName, isSecretObject } from '#core/kubernetes/secretObjects';
 import {
   formatOneLineJsonInThread,
   renderInThread,
   replacementsInThread,
   textOfMessageInThread,
-} from '../../../core/kubernetes/textThread';
-import { unescapedYaml } from '../../../core/kubernetes/unescapedYaml';
-import { unpackValue } from '../../../core/kubernetes/unpackValue';
-import type { Replacement, TextQuery } from '../../../core/kubernetes/valueQuery';
+} from '#core/kubernetes/textThread';
+import { unescapedYaml } from '#core/kubernetes/unescapedYaml';
+import { unpackValue } from '#core/kubernetes/unpackValue';
+import type { Replacement, TextQuery } from '#core/kubernetes/valueQuery';
 
 const yamlForm: ObjectForm = { language: 'yaml', hideManagedFields: true };
 

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { DisposableOwner } from '../../../core/base/disposable';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { keyScheme, replacementScheme } from '../../../manifest/ids';
-import { shortenedKey } from '../../../report/keyInput';
+import { DisposableOwner } from '#core/base/disposable';
+import type { KeyValue } from '#core/base/keyValue';
+import { keyScheme, replacementScheme } from '#manifest/ids';
+import { shortenedKey } from '#report/keyInput';
 import type { Services } from '../services';
 import { targetFromUri, uriFromKey } from '../targets/keyUri';
 import { type LeftOut, type PlannedReplacements, wantedIn } from './planReplacements';

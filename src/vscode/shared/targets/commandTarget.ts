@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { keyScheme } from '../../../manifest/ids';
+import { keyScheme } from '#manifest/ids';
 import type { Services } from '../services';
 import { type ConnectionTarget, isKeyTarget } from './keyTarget';
 import { type DocumentTarget, targetFromUri } from './keyUri';

@@ -1,5 +1,5 @@
-import { isRecord } from '../../../core/base/collections';
-import type { PrefixMapping } from '../../../core/keyspace/prefixMapping';
+import { isRecord } from '#core/base/collections';
+import type { PrefixMapping } from '#core/keyspace/prefixMapping';
 import type { KeysRow } from './selectedRows';
 
 /** Keys to copy, and where to: the argument of **Copy to Connection…** for callers that know both. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { lastSegment } from '../../../report/keyInput';
-import { atRevision } from '../../../report/messageText';
+import { lastSegment } from '#report/keyInput';
+import { atRevision } from '#report/messageText';
 import { withoutLinks } from '../dialogs/inertText';
 import type { DocumentTarget } from './keyUri';
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
 
 /** Maximum number of attempts to find the focused row, and the milliseconds between them. */
 const maxAttempts = 10;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { equalBytes } from '../../../core/base/bytes';
-import { hasCode, throwUnless } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
+import { equalBytes } from '#core/base/bytes';
+import { hasCode, throwUnless } from '#core/base/errors';
+import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { Services } from '../services';
 import type { KeyTarget } from './keyTarget';
 

@@ -1,11 +1,11 @@
-import type { ObjectDetails } from '../../../capabilities/keys/shared/objectDetails';
-import { textFromBytes } from '../../../core/base/bytes';
+import type { ObjectDetails } from '#capabilities/keys/shared/objectDetails';
+import { textFromBytes } from '#core/base/bytes';
 import {
   describeRegistryKey,
   type EtcdPrefixes,
   type ObjectClass,
   registryDirectoryName,
-} from '../../../core/kubernetes/registryPath';
+} from '#core/kubernetes/registryPath';
 
 /** How a tree item shows the meaning of its key in Kubernetes. Icons are names of codicons. */
 export interface KeyAppearance {

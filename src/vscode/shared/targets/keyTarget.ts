@@ -1,5 +1,5 @@
-import { isRecord } from '../../../core/base/collections';
-import type { HeldStates } from '../../../core/keyspace/heldStates';
+import { isRecord } from '#core/base/collections';
+import type { HeldStates } from '#core/keyspace/heldStates';
 
 /**
  * The target of a command. Tree items, items of a quick pick and links all pass one of these, so that features can

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
-import { presentItems } from '../../../core/base/collections';
-import type { Disposable } from '../../../core/base/disposable';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '../../../core/keyspace/keyPath';
-import type { ShownEntry } from '../../../core/kubernetes/dataEntries';
-import { keyScheme } from '../../../manifest/ids';
+import { presentItems } from '#core/base/collections';
+import type { Disposable } from '#core/base/disposable';
+import { EtcdscopeError } from '#core/base/errors';
+import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '#core/keyspace/keyPath';
+import type { ShownEntry } from '#core/kubernetes/dataEntries';
+import { keyScheme } from '#manifest/ids';
 import type { KeyTarget, PrefixTarget } from './keyTarget';
 
 /** Formats that show a value in addition to the document that can be edited. */

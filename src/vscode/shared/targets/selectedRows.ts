@@ -1,9 +1,9 @@
 /** What a command does when it is called on several rows of a view. */
 import * as l10n from '@vscode/l10n';
-import { emptyBytes, hexFromBytes, startsWithBytes } from '../../../core/base/bytes';
-import { type KeyRange, prefixRange } from '../../../core/base/keyRange';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { limitedReader, unitedSpans } from '../../../core/keyspace/limitedReader';
+import { emptyBytes, hexFromBytes, startsWithBytes } from '#core/base/bytes';
+import { type KeyRange, prefixRange } from '#core/base/keyRange';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { limitedReader, unitedSpans } from '#core/keyspace/limitedReader';
 import { showInformationMessage } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import { isKeyTarget, isPrefixTarget, type KeyTarget, type PrefixTarget, rowsOf } from './keyTarget';

@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache';
-import { latin1FromBytes } from '../../../core/base/bytes';
-import type { KeyValue } from '../../../core/base/keyValue';
+import { latin1FromBytes } from '#core/base/bytes';
+import type { KeyValue } from '#core/base/keyValue';
 import type { KeyTarget } from '../targets/keyTarget';
 
 /** Maximum number of values: both sides of a few open comparisons. */

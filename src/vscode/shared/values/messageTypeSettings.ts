@@ -6,16 +6,16 @@
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import { isRecord } from '../../../core/base/collections';
-import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '../../../core/base/errors';
-import { fileVersion } from '../../../core/base/regularFile';
-import { describeChange } from '../../../core/kubernetes/describeChange';
-import type { SchemaFile } from '../../../core/kubernetes/messageType';
-import { type MessageType, type MessageTypeOf, matchesPrefix } from '../../../core/kubernetes/messageType';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { readSchemaFileInThread } from '../../../core/kubernetes/textThread';
-import { settings } from '../../../manifest/ids';
-import { errorSentence } from '../../../report/errors/errorSentences';
+import { isRecord } from '#core/base/collections';
+import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '#core/base/errors';
+import { fileVersion } from '#core/base/regularFile';
+import { describeChange } from '#core/kubernetes/describeChange';
+import type { SchemaFile } from '#core/kubernetes/messageType';
+import { type MessageType, type MessageTypeOf, matchesPrefix } from '#core/kubernetes/messageType';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { readSchemaFileInThread } from '#core/kubernetes/textThread';
+import { settings } from '#manifest/ids';
+import { errorSentence } from '#report/errors/errorSentences';
 import { offerCommands, showWarningMessage } from '../dialogs/dialogs';
 
 export interface MessageTypeEntry {
@@ -96,7 +96,7 @@ export async function loadDescribeChange(ofConnection: EtcdPrefixes): Promise<ty
   if (messageTypeEntries().length === 0) {
     return describeChange;
   }
-  const { readableChange } = await import('../../../core/kubernetes/messageDocument');
+  const { readableChange } = await import('#core/kubernetes/messageDocument');
   return (change, etcdPrefixes, options) => {
     const type = typeOf(change.key);
     return describeChange(type ? readableChange(change, type) : change, etcdPrefixes, options);

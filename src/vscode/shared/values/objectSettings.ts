@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { settings } from '../../../manifest/ids';
+import { settings } from '#manifest/ids';
 
 /** Returns the form in which objects open, according to the settings. */
 export function objectSettings(): { readonly language: 'json' | 'yaml'; readonly hideManagedFields: boolean } {

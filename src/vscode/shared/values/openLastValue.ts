@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { liveHistory } from '../../../core/keyspace/liveHistory';
-import { readKeyAtRevision } from '../../../core/keyspace/readKey';
-import { commands } from '../../../manifest/commands';
-import { quoted, shortenedKey } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
+import { liveHistory } from '#core/keyspace/liveHistory';
+import { readKeyAtRevision } from '#core/keyspace/readKey';
+import { commands } from '#manifest/commands';
+import { quoted, shortenedKey } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import { connectedSource } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
 import { offerCommands, showInformationMessage, withCancellableProgress } from '../dialogs/dialogs';

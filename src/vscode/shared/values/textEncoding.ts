@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { bytesFromText, equalBytes, textFromBytes } from '../../../core/base/bytes';
+import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
 
 /** Returns a text in an encoding of VS Code as UTF-8, and whether encoding it again returns the same bytes. */
 export async function fromEncoding(

@@ -1,7 +1,7 @@
-import type { ChangedCluster } from '../../../capabilities/keys/shared/changedCluster';
-import { keyDeletion } from '../../../capabilities/keys/shared/deletionChanges';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { keyText } from '../../../core/keyspace/keyText';
+import type { ChangedCluster } from '#capabilities/keys/shared/changedCluster';
+import { keyDeletion } from '#capabilities/keys/shared/deletionChanges';
+import type { KeyValue } from '#core/base/keyValue';
+import { keyText } from '#core/keyspace/keyText';
 import type { Services } from '../services';
 import { confirmAndApply } from './confirmChange';
 

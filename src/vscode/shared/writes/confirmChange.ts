@@ -10,15 +10,15 @@ import type {
   ChangeOutcome,
   ChangeQuestion,
   ClusterChange,
-} from '../../../capabilities/clusterChange';
-import type { ChangedCluster } from '../../../capabilities/keys/shared/changedCluster';
-import { mayBeProduction } from '../../../capabilities/protection';
-import type { ClusterSource } from '../../../capabilities/source';
-import { presentItems } from '../../../core/base/collections';
-import { EtcdscopeError, isOutage } from '../../../core/base/errors';
-import type { KeyRange } from '../../../core/base/keyRange';
-import { shortenedKey } from '../../../report/keyInput';
-import { grantWriter } from '../../../sources/protection/admitChange';
+} from '#capabilities/clusterChange';
+import type { ChangedCluster } from '#capabilities/keys/shared/changedCluster';
+import { mayBeProduction } from '#capabilities/protection';
+import type { ClusterSource } from '#capabilities/source';
+import { presentItems } from '#core/base/collections';
+import { EtcdscopeError, isOutage } from '#core/base/errors';
+import type { KeyRange } from '#core/base/keyRange';
+import { shortenedKey } from '#report/keyInput';
+import { grantWriter } from '#sources/protection/admitChange';
 import { showError } from '../commandRegistry';
 import { connectedCluster } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';

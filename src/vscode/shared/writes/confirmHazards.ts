@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { connectionLine } from '../../../capabilities/keys/shared/changeLines';
-import { type CheckedWrites, WriteHazards } from '../../../capabilities/values/shared/writeHazards';
-import { EtcdscopeError } from '../../../core/base/errors';
-import type { CallOptions } from '../../../core/base/keyValue';
+import { connectionLine } from '#capabilities/keys/shared/changeLines';
+import { type CheckedWrites, WriteHazards } from '#capabilities/values/shared/writeHazards';
+import { EtcdscopeError } from '#core/base/errors';
+import type { CallOptions } from '#core/base/keyValue';
 import { connectedSource } from '../connections/connectedSource';
 import { showWarningMessage } from '../dialogs/dialogs';
 import type { Services } from '../services';

@@ -1,11 +1,11 @@
 /** The question and the run of a `LongChange`, for its tab and for the commands that show a notification instead. */
 
-import type { ChangeOutcome } from '../../../capabilities/clusterChange';
-import { connectionLine } from '../../../capabilities/keys/shared/changeLines';
-import type { LongChange, RunObserver } from '../../../capabilities/longChange';
-import type { ClusterSource } from '../../../capabilities/source';
-import { textToType, typingPrompt } from '../../../capabilities/typedConfirmation';
-import type { Button } from '../../../report/buttons';
+import type { ChangeOutcome } from '#capabilities/clusterChange';
+import { connectionLine } from '#capabilities/keys/shared/changeLines';
+import type { LongChange, RunObserver } from '#capabilities/longChange';
+import type { ClusterSource } from '#capabilities/source';
+import { textToType, typingPrompt } from '#capabilities/typedConfirmation';
+import type { Button } from '#report/buttons';
 import { connectedCluster } from '../connections/connectedSource';
 import type { Services } from '../services';
 import { askToApply, type ConfirmedChange } from './confirmChange';

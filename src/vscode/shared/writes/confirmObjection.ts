@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { connectionLine } from '../../../capabilities/keys/shared/changeLines';
-import { objectionLines, type WriteReview } from '../../../capabilities/values/shared/reviewWrite';
-import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { shortenedKey } from '../../../report/keyInput';
+import { connectionLine } from '#capabilities/keys/shared/changeLines';
+import { objectionLines, type WriteReview } from '#capabilities/values/shared/reviewWrite';
+import { EtcdscopeError } from '#core/base/errors';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { shortenedKey } from '#report/keyInput';
 import { showWarningMessage } from '../dialogs/dialogs';
 
 /**

@@ -1,6 +1,6 @@
-import { Emitter } from '../../../core/base/emitter';
-import { throwUnless } from '../../../core/base/errors';
-import type { KeyRange } from '../../../core/base/keyRange';
+import { Emitter } from '#core/base/emitter';
+import { throwUnless } from '#core/base/errors';
+import type { KeyRange } from '#core/base/keyRange';
 
 export interface KeyChange extends KeyRange {
   readonly connectionId: string;

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { UndoableWrite } from '../../../capabilities/keys/shared/undoableWrite';
-import { emptyBytes, equalBytes } from '../../../core/base/bytes';
-import { getOrCreate } from '../../../core/base/collections';
-import { Emitter } from '../../../core/base/emitter';
-import { prefixRange } from '../../../core/base/keyRange';
-import { FormerStates } from '../../../core/writes/formerStates';
-import { commands } from '../../../manifest/commands';
+import type { UndoableWrite } from '#capabilities/keys/shared/undoableWrite';
+import { emptyBytes, equalBytes } from '#core/base/bytes';
+import { getOrCreate } from '#core/base/collections';
+import { Emitter } from '#core/base/emitter';
+import { prefixRange } from '#core/base/keyRange';
+import { FormerStates } from '#core/writes/formerStates';
+import { commands } from '#manifest/commands';
 import { showInformationMessage } from '../dialogs/dialogs';
 
 /** A write of this window that can be undone. */

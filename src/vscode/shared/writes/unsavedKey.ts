@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { KeyRange } from '../../../core/base/keyRange';
-import { isInRange } from '../../../core/keyspace/spans';
-import { keyScheme } from '../../../manifest/ids';
-import { quoted } from '../../../report/keyInput';
+import type { KeyRange } from '#core/base/keyRange';
+import { isInRange } from '#core/keyspace/spans';
+import { keyScheme } from '#manifest/ids';
+import { quoted } from '#report/keyInput';
 import { showInformationMessage } from '../dialogs/dialogs';
 import { targetFromUri } from '../targets/keyUri';
 

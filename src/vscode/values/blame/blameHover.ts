@@ -10,14 +10,14 @@ import {
   valueText,
   whenText,
   whoText,
-} from '../../../capabilities/history/shared/blameTexts';
-import { utcSpanText } from '../../../capabilities/timeSpanTexts';
-import { presentItems } from '../../../core/base/collections';
-import { fieldEdit } from '../../../core/kubernetes/fieldLines';
-import { fieldAt } from '../../../core/kubernetes/json';
-import { commands } from '../../../manifest/commands';
-import { nameText, numberText } from '../../../report/messageText';
-import { revisionText } from '../../../report/revisionText';
+} from '#capabilities/history/shared/blameTexts';
+import { utcSpanText } from '#capabilities/timeSpanTexts';
+import { presentItems } from '#core/base/collections';
+import { fieldEdit } from '#core/kubernetes/fieldLines';
+import { fieldAt } from '#core/kubernetes/json';
+import { commands } from '#manifest/commands';
+import { nameText, numberText } from '#report/messageText';
+import { revisionText } from '#report/revisionText';
 import { commandLink } from '../../shared/dialogs/commandLink';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { appendPlainText } from '../../shared/dialogs/inertText';

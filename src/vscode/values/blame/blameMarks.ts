@@ -1,12 +1,12 @@
 /** Draws blame: the text at the end of the current line, and the column in front of all lines. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type FieldWrite, fieldWrites, lineText } from '../../../capabilities/history/shared/blameTexts';
-import type { KeyStates } from '../../../capabilities/history/shared/keyStates';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { yieldIfDue } from '../../../core/base/eventLoop';
-import { keyScheme } from '../../../manifest/ids';
-import { durationText } from '../../../report/messageText';
+import { type FieldWrite, fieldWrites, lineText } from '#capabilities/history/shared/blameTexts';
+import type { KeyStates } from '#capabilities/history/shared/keyStates';
+import { DisposableOwner } from '#core/base/disposable';
+import { yieldIfDue } from '#core/base/eventLoop';
+import { keyScheme } from '#manifest/ids';
+import { durationText } from '#report/messageText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import type { Log } from '../../shared/log';
 import { showsBlame } from '../../shared/settings';

@@ -1,24 +1,24 @@
 import { LRUCache } from 'lru-cache';
 import type * as vscode from 'vscode';
-import { decrypting } from '../../../capabilities/encryption/shared/decrypting';
-import type { BlameHistory } from '../../../capabilities/history/shared/blameTexts';
+import { decrypting } from '#capabilities/encryption/shared/decrypting';
+import type { BlameHistory } from '#capabilities/history/shared/blameTexts';
 import {
   type KeyStates,
   lastChangeOf,
   readKeyStates,
   type StateOptions,
   type WrittenState,
-} from '../../../capabilities/history/shared/keyStates';
-import type { Source } from '../../../capabilities/source';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
-import { hasCode } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { fieldHistory, hasStoredValue, storedPathOf } from '../../../core/kubernetes/fieldHistory';
-import { type FieldLine, fieldLines } from '../../../core/kubernetes/fieldLines';
-import { fieldAt, type JsonValue } from '../../../core/kubernetes/json';
-import { valueOfNode } from '../../../core/kubernetes/textNode';
-import { readNodesInThread } from '../../../core/kubernetes/textThread';
+} from '#capabilities/history/shared/keyStates';
+import type { Source } from '#capabilities/source';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { hasCode } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import { fieldHistory, hasStoredValue, storedPathOf } from '#core/kubernetes/fieldHistory';
+import { type FieldLine, fieldLines } from '#core/kubernetes/fieldLines';
+import { fieldAt, type JsonValue } from '#core/kubernetes/json';
+import { valueOfNode } from '#core/kubernetes/textNode';
+import { readNodesInThread } from '#core/kubernetes/textThread';
 import { findAuditLog } from '../../shared/connections/auditLogSettings';
 import { otherFiles } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';

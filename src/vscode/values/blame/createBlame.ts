@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { lastWriteText } from '../../../capabilities/history/shared/blameTexts';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { commands } from '../../../manifest/commands';
-import { keyScheme, settings } from '../../../manifest/ids';
+import { lastWriteText } from '#capabilities/history/shared/blameTexts';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { commands } from '#manifest/commands';
+import { keyScheme, settings } from '#manifest/ids';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { withoutIcons } from '../../shared/dialogs/inertText';
 import type { Services } from '../../shared/services';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { isObjectKey } from '../../../capabilities/values/shared/documentFormat';
-import type { Disposable } from '../../../core/base/disposable';
-import { keyScheme, kubernetesSource } from '../../../manifest/ids';
+import { isObjectKey } from '#capabilities/values/shared/documentFormat';
+import type { Disposable } from '#core/base/disposable';
+import { keyScheme, kubernetesSource } from '#manifest/ids';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import type { DocumentStates } from '../documentStates';

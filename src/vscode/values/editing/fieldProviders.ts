@@ -2,12 +2,12 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { readDefinition, readNames } from '../../../capabilities/values';
-import { successorOf } from '../../../capabilities/values/shared/reviewWrite';
-import { presentItems } from '../../../core/base/collections';
-import { type FieldShape, shapeOfKind } from '../../../core/kubernetes/fieldShapes';
-import type { JsonValue } from '../../../core/kubernetes/json';
-import { type LinePart, ObjectText } from '../../../core/kubernetes/objectText';
+import { readDefinition, readNames } from '#capabilities/values/index';
+import { successorOf } from '#capabilities/values/shared/reviewWrite';
+import { presentItems } from '#core/base/collections';
+import { type FieldShape, shapeOfKind } from '#core/kubernetes/fieldShapes';
+import type { JsonValue } from '#core/kubernetes/json';
+import { type LinePart, ObjectText } from '#core/kubernetes/objectText';
 import {
   type Cursor,
   cursorAt,
@@ -17,9 +17,9 @@ import {
   proposalsAt,
   scalarText,
   shapeAtCursor,
-} from '../../../core/kubernetes/proposals';
-import { type QuickFix, quickFixesAt } from '../../../core/kubernetes/quickFixes';
-import { firstNames, shortened, withoutControls } from '../../../report/messageText';
+} from '#core/kubernetes/proposals';
+import { type QuickFix, quickFixesAt } from '#core/kubernetes/quickFixes';
+import { firstNames, shortened, withoutControls } from '#report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';
 import { appendPlainText } from '../../shared/dialogs/inertText';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { equalBytes } from '../../../core/base/bytes';
-import { throwUnless } from '../../../core/base/errors';
-import { numberText } from '../../../report/messageText';
+import { equalBytes } from '#core/base/bytes';
+import { throwUnless } from '#core/base/errors';
+import { numberText } from '#report/messageText';
 import { type DocumentTarget, targetFromUri } from '../../shared/targets/keyUri';
 import type { DocumentStates } from '../documentStates';
 import { findOpenDocument, hasEditor } from '../openDocuments';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { DisposableStore } from '../../../core/base/disposable';
-import { throwUnless } from '../../../core/base/errors';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { commands } from '../../../manifest/commands';
-import { shortened } from '../../../report/messageText';
+import { DisposableStore } from '#core/base/disposable';
+import { throwUnless } from '#core/base/errors';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { commands } from '#manifest/commands';
+import { shortened } from '#report/messageText';
 import type { Connection, Connections } from '../../shared/connections/connection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { hasEditor, urisOf } from '../openDocuments';

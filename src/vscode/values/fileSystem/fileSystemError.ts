@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { brokenSentence, editProblemSentence } from '../../../capabilities/values';
-import { type EtcdscopeError, hasCode } from '../../../core/base/errors';
-import { type EditError, isEditError } from '../../../core/kubernetes/editError';
-import { commands } from '../../../manifest/commands';
-import { errorSentence } from '../../../report/errors/errorSentences';
-import { shortened } from '../../../report/messageText';
+import { brokenSentence, editProblemSentence } from '#capabilities/values/index';
+import { type EtcdscopeError, hasCode } from '#core/base/errors';
+import { type EditError, isEditError } from '#core/kubernetes/editError';
+import { commands } from '#manifest/commands';
+import { errorSentence } from '#report/errors/errorSentences';
+import { shortened } from '#report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import type { Connections } from '../../shared/connections/connection';
 import { showErrorMessage, showInformationMessage } from '../../shared/dialogs/dialogs';

@@ -1,11 +1,11 @@
 /** Keys as files in folders, for everything that browses a file system: breadcrumbs and other extensions. */
-import { EtcdscopeError } from '../../../core/base/errors';
-import { countKeys } from '../../../core/keyspace/countKeys';
-import { pathFromKey, prefixFromFolder, relativeFolder } from '../../../core/keyspace/keyPath';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { LevelCursor } from '../../../core/keyspace/levelChild';
-import { listLevel } from '../../../core/keyspace/listLevel';
+import { EtcdscopeError } from '#core/base/errors';
+import { countKeys } from '#core/keyspace/countKeys';
+import { pathFromKey, prefixFromFolder, relativeFolder } from '#core/keyspace/keyPath';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import type { LevelCursor } from '#core/keyspace/levelChild';
+import { listLevel } from '#core/keyspace/listLevel';
 
 const slash = 0x2f;
 

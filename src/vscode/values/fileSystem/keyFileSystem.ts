@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../../capabilities/errorAbout';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { hasCode, isOutage, throwUnless } from '../../../core/base/errors';
-import { isEditError } from '../../../core/kubernetes/editError';
+import { errorAbout } from '#capabilities/errorAbout';
+import { DisposableOwner } from '#core/base/disposable';
+import { hasCode, isOutage, throwUnless } from '#core/base/errors';
+import { isEditError } from '#core/kubernetes/editError';
 import type { Connections } from '../../shared/connections/connection';
 import { FollowedConnections } from '../../shared/connections/followedConnections';
 import type { Services } from '../../shared/services';

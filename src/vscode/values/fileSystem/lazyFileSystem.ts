@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Disposable } from '../../../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 
 /** The file system that handles VS Code's calls. {@link LazyFileSystem} reports its changes. */
 export type LoadedFileSystem = Omit<Required<vscode.FileSystemProvider>, 'onDidChangeFile' | 'watch'>;

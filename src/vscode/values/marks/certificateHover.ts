@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { presentItems } from '../../../core/base/collections';
-import { durationText, shortened } from '../../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import { durationText, shortened } from '#report/messageText';
 import { appendPlainText } from '../../shared/dialogs/inertText';
 
 /** Maximum number of lines of a certificate in PEM. One with 100 names has about 80. */

@@ -1,5 +1,5 @@
 import type { WorkspaceConfiguration } from 'vscode';
-import { isRecord } from '../../../core/base/collections';
+import { isRecord } from '#core/base/collections';
 
 /** VS Code's setting: `never`, `first` or `always` for each place of the chat, such as `panel`. */
 export const implicitContext = 'chat.implicitContext.enabled';

@@ -4,8 +4,8 @@
  */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Disposable } from '../../../core/base/disposable';
-import { rawBytesScheme } from '../../../manifest/ids';
+import type { Disposable } from '#core/base/disposable';
+import { rawBytesScheme } from '#manifest/ids';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { OnceNotice } from '../onceNotice';
 import { secretLanguages } from '../opening/documentLanguage';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { hasEncodedData } from '../../../capabilities/values/shared/documentFormat';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { type ContextKey, contextKeys } from '../../../manifest/ids';
+import { hasEncodedData } from '#capabilities/values/shared/documentFormat';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { type ContextKey, contextKeys } from '#manifest/ids';
 import { setContext } from '../../shared/commandRegistry';
 import type { DocumentStates } from '../documentStates';
 import { openDocuments } from '../openDocuments';

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
-import { presentItems } from '../../../core/base/collections';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { readKey } from '../../../core/keyspace/readKey';
-import { isInRange } from '../../../core/keyspace/spans';
-import { keyScheme } from '../../../manifest/ids';
+import { presentItems } from '#core/base/collections';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import type { KeyValue } from '#core/base/keyValue';
+import { readKey } from '#core/keyspace/readKey';
+import { isInRange } from '#core/keyspace/spans';
+import { keyScheme } from '#manifest/ids';
 import type { Connection } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';

@@ -2,14 +2,14 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { hasEncodedData } from '../../../capabilities/values/shared/documentFormat';
-import { presentItems } from '../../../core/base/collections';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { type EtcdscopeError, isOutage } from '../../../core/base/errors';
-import { hasEntries } from '../../../core/kubernetes/dataEntries';
-import { commands } from '../../../manifest/commands';
-import { keyScheme } from '../../../manifest/ids';
-import { numberText } from '../../../report/messageText';
+import { hasEncodedData } from '#capabilities/values/shared/documentFormat';
+import { presentItems } from '#core/base/collections';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { type EtcdscopeError, isOutage } from '#core/base/errors';
+import { hasEntries } from '#core/kubernetes/dataEntries';
+import { commands } from '#manifest/commands';
+import { keyScheme } from '#manifest/ids';
+import { numberText } from '#report/messageText';
 import { type Connection, type Connections, isLive, isReadOnly } from '../../shared/connections/connection';
 import { FollowedConnections } from '../../shared/connections/followedConnections';
 import { targetFromUri } from '../../shared/targets/keyUri';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { settings } from '../../../manifest/ids';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { settings } from '#manifest/ids';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { onDidChangeSettings } from '../../shared/settings';
 import { entryOfKey, messageTypeEntries } from '../../shared/values/messageTypeSettings';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { formatLeaseId } from '../../../core/base/keyValue';
-import type { Lease } from '../../../core/etcd/leases';
-import { commands } from '../../../manifest/commands';
-import { durationText } from '../../../report/messageText';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { formatLeaseId } from '#core/base/keyValue';
+import type { Lease } from '#core/etcd/leases';
+import { commands } from '#manifest/commands';
+import { durationText } from '#report/messageText';
 import { StatusBarEntry } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import type { DocumentStates } from '../documentStates';

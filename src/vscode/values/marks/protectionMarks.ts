@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Protection } from '../../../capabilities/encryption/shared/atRestValues';
-import { presentItems } from '../../../core/base/collections';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { hasCode } from '../../../core/base/errors';
-import { commands } from '../../../manifest/commands';
-import { nameText, shortened } from '../../../report/messageText';
+import type { Protection } from '#capabilities/encryption/shared/atRestValues';
+import { presentItems } from '#core/base/collections';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { hasCode } from '#core/base/errors';
+import { commands } from '#manifest/commands';
+import { nameText, shortened } from '#report/messageText';
 import { type StatusBarContent, StatusBarEntry } from '../../shared/dialogs/dialogs';
 import { withoutIcons } from '../../shared/dialogs/inertText';
 import { targetFromUri } from '../../shared/targets/keyUri';

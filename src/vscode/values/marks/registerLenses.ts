@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import type { Disposable } from '../../../core/base/disposable';
-import type { Event } from '../../../core/base/emitter';
-import { keyScheme } from '../../../manifest/ids';
+import type { Disposable } from '#core/base/disposable';
+import type { Event } from '#core/base/emitter';
+import { keyScheme } from '#manifest/ids';
 
 /** Provides code lenses for the documents of keys. VS Code requests them again after each of the events. */
 export function registerLenses(

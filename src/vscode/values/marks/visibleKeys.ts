@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Disposable } from '../../../core/base/disposable';
+import type { Disposable } from '#core/base/disposable';
 import type { Services } from '../../shared/services';
 import { KeyFollower } from '../../shared/targets/followKey';
 import type { KeyTarget } from '../../shared/targets/keyTarget';

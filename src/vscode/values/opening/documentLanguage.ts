@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Disposable } from '../../../core/base/disposable';
-import { type GuessedLanguage, guessLanguage } from '../../../core/kubernetes/guessLanguage';
-import { maxEntries, type OutlineEntry, outlineOfText } from '../../../core/kubernetes/textOutline';
-import { binaryLanguage } from '../../../manifest/ids';
-import { numberText, shortened } from '../../../report/messageText';
+import type { Disposable } from '#core/base/disposable';
+import { type GuessedLanguage, guessLanguage } from '#core/kubernetes/guessLanguage';
+import { maxEntries, type OutlineEntry, outlineOfText } from '#core/kubernetes/textOutline';
+import { binaryLanguage } from '#manifest/ids';
+import { numberText, shortened } from '#report/messageText';
 import type { DocumentStates } from '../documentStates';
 import { followDocuments, isKeyDocument } from '../openDocuments';
 import { hasAutoSave } from '../saving/automaticSaves';

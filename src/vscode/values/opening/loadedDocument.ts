@@ -1,10 +1,10 @@
-import type { Protection } from '../../../capabilities/encryption/shared/atRestValues';
-import type { ObjectForm } from '../../../capabilities/values/shared/documentFormat';
-import type { KeyValue } from '../../../core/base/keyValue';
-import type { AtRestNames } from '../../../core/kubernetes/atRestLabel';
-import type { ShownEntry } from '../../../core/kubernetes/dataEntries';
-import type { DecodedValue, LayerKind } from '../../../core/kubernetes/decodedValue';
-import type { binaryLanguage } from '../../../manifest/ids';
+import type { Protection } from '#capabilities/encryption/shared/atRestValues';
+import type { ObjectForm } from '#capabilities/values/shared/documentFormat';
+import type { KeyValue } from '#core/base/keyValue';
+import type { AtRestNames } from '#core/kubernetes/atRestLabel';
+import type { ShownEntry } from '#core/kubernetes/dataEntries';
+import type { DecodedValue, LayerKind } from '#core/kubernetes/decodedValue';
+import type { binaryLanguage } from '#manifest/ids';
 import type { IdentityMismatch } from '../problems/identityMismatches';
 
 /**

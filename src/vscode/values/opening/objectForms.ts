@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import type { ObjectForm } from '../../../capabilities/values/shared/documentFormat';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { keyScheme } from '../../../manifest/ids';
+import type { ObjectForm } from '#capabilities/values/shared/documentFormat';
+import { EtcdscopeError } from '#core/base/errors';
+import { keyScheme } from '#manifest/ids';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { objectSettings } from '../../shared/values/objectSettings';
 import { findOpenDocument, openDocuments } from '../openDocuments';

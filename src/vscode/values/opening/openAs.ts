@@ -1,20 +1,20 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../../capabilities/errorAbout';
+import { errorAbout } from '#capabilities/errorAbout';
 import {
   chooseEditMode,
   type EditMode,
   hasEncodedData,
   isEditableAsBytes,
-} from '../../../capabilities/values/shared/documentFormat';
-import { presentItems } from '../../../core/base/collections';
-import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { layersText } from '../../../core/kubernetes/decodedValue';
-import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { formatOneLineJsonInThread, textOfMessageInThread } from '../../../core/kubernetes/textThread';
-import { commands } from '../../../manifest/commands';
-import { shortened } from '../../../report/messageText';
+} from '#capabilities/values/shared/documentFormat';
+import { presentItems } from '#core/base/collections';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { layersText } from '#core/kubernetes/decodedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { formatOneLineJsonInThread, textOfMessageInThread } from '#core/kubernetes/textThread';
+import { commands } from '#manifest/commands';
+import { shortened } from '#report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { emptyBytes } from '../../../core/base/bytes';
-import { presentItems } from '../../../core/base/collections';
-import { folderFromPrefix } from '../../../core/keyspace/keyPath';
-import { keyText } from '../../../core/keyspace/keyText';
-import { keyScheme } from '../../../manifest/ids';
-import { shortened } from '../../../report/messageText';
+import { emptyBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { folderFromPrefix } from '#core/keyspace/keyPath';
+import { keyText } from '#core/keyspace/keyText';
+import { keyScheme } from '#manifest/ids';
+import { shortened } from '#report/messageText';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
 import { isPrefixTarget } from '../../shared/targets/keyTarget';

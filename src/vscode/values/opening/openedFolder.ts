@@ -3,7 +3,7 @@
  * folder.
  */
 import * as vscode from 'vscode';
-import { isRecord } from '../../../core/base/collections';
+import { isRecord } from '#core/base/collections';
 import type { DocumentServices } from '../documentServices';
 
 const memoryKey = 'openedFolder';

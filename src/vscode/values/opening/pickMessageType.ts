@@ -1,13 +1,13 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { textFromBytes } from '../../../core/base/bytes';
-import { yieldIfDue } from '../../../core/base/eventLoop';
-import { measureMessageFit } from '../../../core/kubernetes/messageFit';
-import type { SchemaFile } from '../../../core/kubernetes/messageType';
-import { descriptorOf, matchesPrefix, registryOf } from '../../../core/kubernetes/messageType';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { shortened } from '../../../report/messageText';
+import { textFromBytes } from '#core/base/bytes';
+import { yieldIfDue } from '#core/base/eventLoop';
+import { measureMessageFit } from '#core/kubernetes/messageFit';
+import type { SchemaFile } from '#core/kubernetes/messageType';
+import { descriptorOf, matchesPrefix, registryOf } from '#core/kubernetes/messageType';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { shortened } from '#report/messageText';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 import { showFileDialog } from '../../shared/dialogs/fileDialog';
 import {

@@ -1,13 +1,13 @@
 /** Renders a value in a format that is not its default. These documents are read-only. */
 
 import * as l10n from '@vscode/l10n';
-import { maxShown, type ObjectForm } from '../../../capabilities/values/shared/documentFormat';
-import { bytesFromText } from '../../../core/base/bytes';
-import { presentItems } from '../../../core/base/collections';
-import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { renderHex, structureLines } from '../../../core/kubernetes/renderHex';
-import { readWireStructure } from '../../../core/kubernetes/wireStructure';
-import { binaryLanguage } from '../../../manifest/ids';
+import { maxShown, type ObjectForm } from '#capabilities/values/shared/documentFormat';
+import { bytesFromText } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { renderHex, structureLines } from '#core/kubernetes/renderHex';
+import { readWireStructure } from '#core/kubernetes/wireStructure';
+import { binaryLanguage } from '#manifest/ids';
 import type { DocumentFormat } from '../../shared/targets/keyUri';
 import type { RenderedValue } from './loadedDocument';
 import { aboutValue, maxDumped, renderObject } from './renderDocument';

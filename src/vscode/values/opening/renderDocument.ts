@@ -5,23 +5,23 @@ import {
   isKubernetesObject,
   maxShown,
   type ObjectForm,
-} from '../../../capabilities/values/shared/documentFormat';
-import { bytesFromText } from '../../../core/base/bytes';
-import { presentItems } from '../../../core/base/collections';
-import { corruptedObjectAt, invalidJsonAt } from '../../../core/kubernetes/corruptedValue';
-import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { layersText } from '../../../core/kubernetes/decodedValue';
-import { mayBeEncodedText } from '../../../core/kubernetes/guessLanguage';
-import { isHelmConfigMap } from '../../../core/kubernetes/helmRelease';
-import { isJsonObject } from '../../../core/kubernetes/json';
-import { textOfBytes } from '../../../core/kubernetes/notation';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { renderHex } from '../../../core/kubernetes/renderHex';
-import { isSecretObject } from '../../../core/kubernetes/secretObjects';
-import { formatOneLineJsonInThread, hasSecretInThread, renderInThread } from '../../../core/kubernetes/textThread';
-import { binaryLanguage } from '../../../manifest/ids';
-import { compressedObjectText } from '../../../report/compressedTexts';
-import { nameText, numberTexts, shortened } from '../../../report/messageText';
+} from '#capabilities/values/shared/documentFormat';
+import { bytesFromText } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { corruptedObjectAt, invalidJsonAt } from '#core/kubernetes/corruptedValue';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { layersText } from '#core/kubernetes/decodedValue';
+import { mayBeEncodedText } from '#core/kubernetes/guessLanguage';
+import { isHelmConfigMap } from '#core/kubernetes/helmRelease';
+import { isJsonObject } from '#core/kubernetes/json';
+import { textOfBytes } from '#core/kubernetes/notation';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { renderHex } from '#core/kubernetes/renderHex';
+import { isSecretObject } from '#core/kubernetes/secretObjects';
+import { formatOneLineJsonInThread, hasSecretInThread, renderInThread } from '#core/kubernetes/textThread';
+import { binaryLanguage } from '#manifest/ids';
+import { compressedObjectText } from '#report/compressedTexts';
+import { nameText, numberTexts, shortened } from '#report/messageText';
 import type { fromEncoding } from '../../shared/values/textEncoding';
 import { identityMismatches } from '../problems/identityMismatches';
 import type { RenderedValue } from './loadedDocument';
@@ -101,7 +101,7 @@ async function renderChosen(
     return { content, isEditable: isExact };
   }
   if (notation === 'messagePack') {
-    const { textOfMessagePack } = await import('../../../core/kubernetes/messagePack');
+    const { textOfMessagePack } = await import('#core/kubernetes/messagePack');
     const { text, isEditable } = textOfMessagePack(value) ?? {};
     return text === undefined
       ? undefined

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { keyScheme } from '../../../manifest/ids';
+import { DisposableOwner } from '#core/base/disposable';
+import { keyScheme } from '#manifest/ids';
 import { isKeyDocument } from '../openDocuments';
 import { linesMoved } from './linesMoved';
 

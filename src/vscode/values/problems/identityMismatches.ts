@@ -1,7 +1,7 @@
-import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { isJsonObject } from '../../../core/kubernetes/json';
-import { groupOf, placeOfKey } from '../../../core/kubernetes/objectKinds';
-import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { isJsonObject } from '#core/kubernetes/json';
+import { groupOf, placeOfKey } from '#core/kubernetes/objectKinds';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
 
 /** A field in which an object disagrees with its key. */
 export interface IdentityMismatch {

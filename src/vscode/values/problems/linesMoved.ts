@@ -1,4 +1,4 @@
-import { startsOfLines } from '../../../core/base/textLines';
+import { startsOfLines } from '#core/base/textLines';
 
 /** A range of zero-based lines and characters, such as a `vscode.Range`. */
 export interface TextSpan {

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { findEntry, outlineOfText } from '../../../core/kubernetes/textOutline';
-import { keyScheme } from '../../../manifest/ids';
-import { shortened } from '../../../report/messageText';
+import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { findEntry, outlineOfText } from '#core/kubernetes/textOutline';
+import { keyScheme } from '#manifest/ids';
+import { shortened } from '#report/messageText';
 import type { DocumentStates } from '../documentStates';
 import { followDocuments, isKeyDocument } from '../openDocuments';
 import type { IdentityMismatch } from './identityMismatches';

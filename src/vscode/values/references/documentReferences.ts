@@ -1,14 +1,14 @@
 import type * as vscode from 'vscode';
-import type { Reference } from '../../../core/kubernetes/references';
+import type { Reference } from '#core/kubernetes/references';
 import {
   type FieldPlace,
   type LocatedReferences,
   maxLocated,
   placeAt,
   referencesAt,
-} from '../../../core/kubernetes/referencesInText';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { findReferencesInThread } from '../../../core/kubernetes/textThread';
+} from '#core/kubernetes/referencesInText';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { findReferencesInThread } from '#core/kubernetes/textThread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import type { DocumentTarget } from '../../shared/targets/keyUri';

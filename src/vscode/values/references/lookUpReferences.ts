@@ -1,6 +1,6 @@
-import { type KeyspaceReader, maxRangesTogether } from '../../../core/keyspace/keyspaceReader';
-import type { ReadAtOptions } from '../../../core/keyspace/readKey';
-import type { Reference } from '../../../core/kubernetes/references';
+import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
+import type { ReadAtOptions } from '#core/keyspace/readKey';
+import type { Reference } from '#core/kubernetes/references';
 
 export interface FoundReference {
   readonly reference: Reference;

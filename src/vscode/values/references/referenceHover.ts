@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { ObjectDetails } from '../../../capabilities/keys/shared/objectDetails';
-import { detailSentences } from '../../../capabilities/keys/shared/objectDetailTexts';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { Reference } from '../../../core/kubernetes/references';
-import { shortenedKey } from '../../../report/keyInput';
-import { numberText, shortened } from '../../../report/messageText';
+import type { ObjectDetails } from '#capabilities/keys/shared/objectDetails';
+import { detailSentences } from '#capabilities/keys/shared/objectDetailTexts';
+import { keyText } from '#core/keyspace/keyText';
+import type { Reference } from '#core/kubernetes/references';
+import { shortenedKey } from '#report/keyInput';
+import { numberText, shortened } from '#report/messageText';
 import { appendPlainText } from '../../shared/dialogs/inertText';
 
 /** A reference, and what is known about the key that it refers to. */

@@ -4,13 +4,13 @@
  */
 
 import * as vscode from 'vscode';
-import { openDetails } from '../../../capabilities/keys/shared/objectDetails';
-import { hasCode } from '../../../core/base/errors';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { ReadAtOptions } from '../../../core/keyspace/readKey';
-import { readKey } from '../../../core/keyspace/readKey';
-import { keyScheme } from '../../../manifest/ids';
-import { errorSummary } from '../../../report/errors/errorSentences';
+import { openDetails } from '#capabilities/keys/shared/objectDetails';
+import { hasCode } from '#core/base/errors';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { ReadAtOptions } from '#core/keyspace/readKey';
+import { readKey } from '#core/keyspace/readKey';
+import { keyScheme } from '#manifest/ids';
+import { errorSummary } from '#report/errors/errorSentences';
 import { signalOf } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { uriFromKey } from '../../shared/targets/keyUri';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../core/base/collections';
-import type { ObjectUsers } from '../../../core/inspection/objectUsers';
-import { kindText } from '../../../report/kindText';
-import { firstNames, numberText } from '../../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import type { ObjectUsers } from '#core/inspection/objectUsers';
+import { kindText } from '#report/kindText';
+import { firstNames, numberText } from '#report/messageText';
 
 /** Maximum number of kinds in the text. */
 const maxNamed = 4;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { shortenedKey } from '../../../report/keyInput';
-import { firstNames, numberText, shortened } from '../../../report/messageText';
+import { shortenedKey } from '#report/keyInput';
+import { firstNames, numberText, shortened } from '#report/messageText';
 import { type Connection, type Connections, wasAddressEdited } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import { uriFromKey } from '../../shared/targets/keyUri';

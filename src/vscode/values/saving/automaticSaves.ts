@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { DisposableOwner } from '../../../core/base/disposable';
+import { DisposableOwner } from '#core/base/disposable';
 import { isKeyDocument } from '../openDocuments';
 
 /**

@@ -1,9 +1,9 @@
 /** Explains to the user once that VS Code keeps unsaved changes of Secrets on disk. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Disposable } from '../../../core/base/disposable';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { keyScheme } from '../../../manifest/ids';
+import type { Disposable } from '#core/base/disposable';
+import { EtcdscopeError } from '#core/base/errors';
+import { keyScheme } from '#manifest/ids';
 import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { DocumentStates } from '../documentStates';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';

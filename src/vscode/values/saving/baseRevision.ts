@@ -1,5 +1,5 @@
-import { digestOf } from '../../../core/base/checksums';
-import { type KeyValue, withoutBytes } from '../../../core/base/keyValue';
+import { digestOf } from '#core/base/checksums';
+import { type KeyValue, withoutBytes } from '#core/base/keyValue';
 import type { Connection } from '../../shared/connections/connection';
 import type { DocumentFacts, LoadedDocument } from '../opening/loadedDocument';
 

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { Encryption } from '../../../capabilities/encryption/shared/atRestValues';
-import { isEncryptionInUse, unusedKeyText } from '../../../capabilities/encryption/shared/encryptionInUse';
-import { presentItems } from '../../../core/base/collections';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { shortenedKey } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
+import type { Encryption } from '#capabilities/encryption/shared/atRestValues';
+import { isEncryptionInUse, unusedKeyText } from '#capabilities/encryption/shared/encryptionInUse';
+import { presentItems } from '#core/base/collections';
+import { EtcdscopeError } from '#core/base/errors';
+import { shortenedKey } from '#report/keyInput';
+import { shortened } from '#report/messageText';
 import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { KeyTarget } from '../../shared/targets/keyTarget';

@@ -3,14 +3,14 @@
  * meantime.
  */
 
-import type { Protection } from '../../../capabilities/encryption/shared/atRestValues';
-import { recordEdit } from '../../../capabilities/values/shared/encodeDocument';
-import { equalBytes } from '../../../core/base/bytes';
-import { getOrCreate } from '../../../core/base/collections';
-import { EtcdscopeError, throwUnless } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
-import type { KeyspaceReader, KeyWriter } from '../../../core/keyspace/keyspaceReader';
-import { expectedState, maxWriteAttempts, pauseAfterConflict } from '../../../core/writes/writeAttempts';
+import type { Protection } from '#capabilities/encryption/shared/atRestValues';
+import { recordEdit } from '#capabilities/values/shared/encodeDocument';
+import { equalBytes } from '#core/base/bytes';
+import { getOrCreate } from '#core/base/collections';
+import { EtcdscopeError, throwUnless } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import type { KeyspaceReader, KeyWriter } from '#core/keyspace/keyspaceReader';
+import { expectedState, maxWriteAttempts, pauseAfterConflict } from '#core/writes/writeAttempts';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { PendingEdit } from './pendingEdit';
 import { type DocumentSaverOptions, keyFacts, type SaveRequest, type SaveResult } from './saveRequest';

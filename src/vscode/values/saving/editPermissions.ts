@@ -1,7 +1,7 @@
 import { LRUCache } from 'lru-cache';
 import type * as vscode from 'vscode';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
+import { DisposableOwner } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
 import type { Connections } from '../../shared/connections/connection';
 import { isCurrentDocument } from '../fileSystem/fileOfKey';
 import { findOpenDocument } from '../openDocuments';

@@ -1,8 +1,8 @@
 /** Determines which keys the user of a connection has permission to write. Documents of other keys are read-only. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Disposable } from '../../../core/base/disposable';
-import { shortened } from '../../../report/messageText';
+import type { Disposable } from '#core/base/disposable';
+import { shortened } from '#report/messageText';
 import type { Connections } from '../../shared/connections/connection';
 import { canWriteKey } from '../../shared/connections/writePermissions';
 import type { DocumentStates } from '../documentStates';

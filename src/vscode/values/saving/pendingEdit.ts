@@ -1,17 +1,17 @@
-import type { OpenedValue } from '../../../capabilities/encryption/shared/atRestValues';
-import { readDefinition } from '../../../capabilities/values';
+import type { OpenedValue } from '#capabilities/encryption/shared/atRestValues';
+import { readDefinition } from '#capabilities/values/index';
 import {
   type DocumentText,
   encodeUnrecorded,
   type MergedDocument,
   mergeDocument,
   type ValueEdit,
-} from '../../../capabilities/values/shared/encodeDocument';
-import { equalBytes } from '../../../core/base/bytes';
-import { EtcdscopeError, hasCode } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { isEditError } from '../../../core/kubernetes/editError';
+} from '#capabilities/values/shared/encodeDocument';
+import { equalBytes } from '#core/base/bytes';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { isEditError } from '#core/kubernetes/editError';
 import { digestOfContent, isSameState, type KeyState, stateOf } from './baseRevision';
 import { type DocumentSaverOptions, keyFacts, type SaveConflict, type SaveRequest } from './saveRequest';
 

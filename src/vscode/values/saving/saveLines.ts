@@ -1,11 +1,11 @@
 /** What the questions before a save say about an edit of a Kubernetes object. */
 
 import * as l10n from '@vscode/l10n';
-import { connectionLine } from '../../../capabilities/keys/shared/changeLines';
-import { type Remark, remarkLines } from '../../../capabilities/values/shared/reviewWrite';
-import { presentItems } from '../../../core/base/collections';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { quoted } from '../../../report/keyInput';
+import { connectionLine } from '#capabilities/keys/shared/changeLines';
+import { type Remark, remarkLines } from '#capabilities/values/shared/reviewWrite';
+import { presentItems } from '#core/base/collections';
+import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { quoted } from '#report/keyInput';
 import type { Connections } from '../../shared/connections/connection';
 
 /**

@@ -1,9 +1,9 @@
-import type { AtRestValues } from '../../../capabilities/encryption/shared/atRestValues';
-import type { DocumentText, EncodeTools, MergedDocument } from '../../../capabilities/values/shared/encodeDocument';
-import type { EtcdscopeError } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { keyText } from '../../../core/keyspace/keyText';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
+import type { DocumentText, EncodeTools, MergedDocument } from '#capabilities/values/shared/encodeDocument';
+import type { EtcdscopeError } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import { keyText } from '#core/keyspace/keyText';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { TextOrigin } from '../documentStates';
 import type { BaseRevision } from './baseRevision';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { Remark } from '../../../capabilities/values/shared/reviewWrite';
-import { presentItems } from '../../../core/base/collections';
-import { EtcdscopeError } from '../../../core/base/errors';
+import type { Remark } from '#capabilities/values/shared/reviewWrite';
+import { presentItems } from '#core/base/collections';
+import { EtcdscopeError } from '#core/base/errors';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { Memory } from '../../shared/services';

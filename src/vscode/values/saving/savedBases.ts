@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isRecord } from '../../../core/base/collections';
-import type { HistoryMark } from '../../../core/etcd/historyMark';
+import { isRecord } from '#core/base/collections';
+import type { HistoryMark } from '#core/etcd/historyMark';
 import { bigintFrom, markFrom, saveMark } from '../../shared/connections/savedMark';
 import type { Memory } from '../../shared/services';
 import type { DocumentFacts } from '../opening/loadedDocument';

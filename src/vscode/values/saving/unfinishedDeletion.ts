@@ -2,21 +2,21 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { errorAbout } from '../../../capabilities/errorAbout';
-import { isPartlyReadable } from '../../../capabilities/sourceGaps';
-import { bytesFromText, textFromBytes } from '../../../core/base/bytes';
-import { presentItems } from '../../../core/base/collections';
-import { hasCode, throwUnless } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { type NamespaceContent, namespaceContent } from '../../../core/inspection/namespaceContent';
-import { countKeys } from '../../../core/keyspace/countKeys';
-import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { hasLostLastFinalizer, hasLostNamespaceFinalizer } from '../../../core/kubernetes/finalizers';
-import { finalizeCommand, objectCommands } from '../../../core/kubernetes/kubectlCommands';
-import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
-import { commands } from '../../../manifest/commands';
-import { quoted } from '../../../report/keyInput';
-import { firstNames, keysText, nameText } from '../../../report/messageText';
+import { errorAbout } from '#capabilities/errorAbout';
+import { isPartlyReadable } from '#capabilities/sourceGaps';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { hasCode, throwUnless } from '#core/base/errors';
+import type { KeyValue } from '#core/base/keyValue';
+import { type NamespaceContent, namespaceContent } from '#core/inspection/namespaceContent';
+import { countKeys } from '#core/keyspace/countKeys';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { hasLostLastFinalizer, hasLostNamespaceFinalizer } from '#core/kubernetes/finalizers';
+import { finalizeCommand, objectCommands } from '#core/kubernetes/kubectlCommands';
+import { describeStoredKey } from '#core/kubernetes/registryObjects';
+import { commands } from '#manifest/commands';
+import { quoted } from '#report/keyInput';
+import { firstNames, keysText, nameText } from '#report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import {

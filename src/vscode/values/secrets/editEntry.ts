@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { equalBytes } from '../../../core/base/bytes';
-import { EtcdscopeError } from '../../../core/base/errors';
-import { entriesOf } from '../../../core/kubernetes/dataEntries';
-import { isSecretObject } from '../../../core/kubernetes/secretObjects';
+import { equalBytes } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { entriesOf } from '#core/kubernetes/dataEntries';
+import { isSecretObject } from '#core/kubernetes/secretObjects';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import { nameOfDocument } from '../../shared/targets/documentTitle';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { EtcdscopeError } from '../../../core/base/errors';
+import { DisposableOwner } from '#core/base/disposable';
+import { EtcdscopeError } from '#core/base/errors';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import type { KeyTarget } from '../../shared/targets/keyTarget';

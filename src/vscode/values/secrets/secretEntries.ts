@@ -1,8 +1,8 @@
-import { hasEncodedData } from '../../../capabilities/values/shared/documentFormat';
-import { textFromBytes } from '../../../core/base/bytes';
-import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { secretDataOf } from '../../../core/kubernetes/secretObjects';
-import { packedTextsInThread } from '../../../core/kubernetes/textThread';
+import { hasEncodedData } from '#capabilities/values/shared/documentFormat';
+import { textFromBytes } from '#core/base/bytes';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { secretDataOf } from '#core/kubernetes/secretObjects';
+import { packedTextsInThread } from '#core/kubernetes/textThread';
 
 /** A value in the data of a Secret. */
 export interface SecretEntry {

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freePorts, type RunningEtcd, startEtcd } from '../../../support/etcd';
+import { freePorts, type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import {
   authorityShape,
   type CertificateShape,
@@ -8,8 +8,8 @@ import {
   issueCertificate,
   revocationList,
   validDays,
-} from '../../../support/etcd/issueCertificate';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+} from '#test/support/etcd/issueCertificate';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { compareWithEtcdctl, connects, type Expectation, fails, lenient, probe } from './comparison';
 import { joinCertificates, serverCases } from './serverCertificates';
 

@@ -2,8 +2,8 @@
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type RunningEtcd, type StartEtcdOptions, startEtcd } from '../../../support/etcd';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { type RunningEtcd, type StartEtcdOptions, startEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { probe } from './comparison';
 
 export interface ComparedCluster {

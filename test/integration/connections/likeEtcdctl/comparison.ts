@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { commandLinePath, type Ended, type Environment, ended, plainEnvironment } from '../../../support/commandLine';
-import type { EtcdBinaries } from '../../../support/etcd';
+import { commandLinePath, type Ended, type Environment, ended, plainEnvironment } from '#test/support/commandLine';
+import type { EtcdBinaries } from '#test/support/etcd/index';
 
 /** The key that both programs read. A cluster under comparison must have it. */
 export const probe = { key: '/probe', value: 'connected' } as const;

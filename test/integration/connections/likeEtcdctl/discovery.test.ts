@@ -3,9 +3,9 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import { freePorts } from '../../../support/etcd/freePorts';
-import { type NameServer, startNameServer } from '../../../support/nameServer';
-import { orSkip } from '../../../support/reach/debianPrograms';
+import { freePorts } from '#test/support/etcd/freePorts';
+import { type NameServer, startNameServer } from '#test/support/nameServer';
+import { orSkip } from '#test/support/reach/debianPrograms';
 import { type ComparedCluster, fillIn, parseSetup, startCompared } from './clusters';
 import { compareWithEtcdctl, connects, type Expectation, fails, refused } from './comparison';
 

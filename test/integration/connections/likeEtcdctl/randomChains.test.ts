@@ -3,12 +3,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isEtcdscopeError } from '../../../../src/core/base/errors';
-import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { plainEnvironment } from '../../../support/commandLine';
-import { type RunningEtcd, startEtcd } from '../../../support/etcd';
-import { seededRandom } from '../../../support/seededRandom';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { isEtcdscopeError } from '#core/base/errors';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { plainEnvironment } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { seededRandom } from '#test/support/seededRandom';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { makeRandomChain } from './randomChains';
 import { joinCertificates } from './serverCertificates';
 

@@ -6,8 +6,8 @@ import {
   nameConstraints,
   serverShape,
   validDays,
-} from '../../../support/etcd/issueCertificate';
-import type { SeededRandom } from '../../../support/seededRandom';
+} from '#test/support/etcd/issueCertificate';
+import type { SeededRandom } from '#test/support/seededRandom';
 import type { ServerChain } from './serverCertificates';
 
 /** Each can be harmless or fatal, depending on the place of its certificate in the chain. */

@@ -4,7 +4,7 @@
  */
 
 import { generateKeyPairSync } from 'node:crypto';
-import { contextTag, der, derSequence } from '../../../support/etcd/derWriter';
+import { contextTag, der, derSequence } from '#test/support/etcd/derWriter';
 import {
   authorityShape,
   type CertificateShape,
@@ -14,7 +14,7 @@ import {
   nameConstraints,
   serverShape,
   validDays,
-} from '../../../support/etcd/issueCertificate';
+} from '#test/support/etcd/issueCertificate';
 import { connects, type Expectation, fails, refused } from './comparison';
 
 export interface ServerChain {

@@ -6,9 +6,9 @@
 import { symlink } from 'node:fs/promises';
 import { createServer, connect as dial, type Server } from 'node:net';
 import { join } from 'node:path';
-import { isEtcdUnderTest } from '../../../support/etcd/findEtcd';
-import { freePorts } from '../../../support/etcd/freePorts';
-import { skip } from '../../../support/skip';
+import { isEtcdUnderTest } from '#test/support/etcd/findEtcd';
+import { freePorts } from '#test/support/etcd/freePorts';
+import { skip } from '#test/support/skip';
 import { type ComparedCluster, fillIn, parseSetup, startCompared } from './clusters';
 import { compareWithEtcdctl, connects, type Expectation, fails, lenient, refused } from './comparison';
 

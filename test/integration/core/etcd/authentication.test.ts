@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import { type EtcdOptions, openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { type EtcdOptions, openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
 
 const bytes = bytesFromText;
 const rootPassword = 'root-password';

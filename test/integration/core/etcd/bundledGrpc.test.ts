@@ -5,9 +5,9 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { promisify } from 'node:util';
-import { type RunningEtcd, startEtcd } from '../../../support/etcd';
-import { repositoryRoot } from '../../../support/repositoryRoot';
-import { skip } from '../../../support/skip';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { skip } from '#test/support/skip';
 
 /** Writes a key with `core` as it is built, in its own process. */
 async function putThroughBundle(endpoint: string): Promise<void> {

@@ -3,9 +3,9 @@ import { createServer as createHttpServer } from 'node:http';
 import { createSecureServer } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type Server, type Socket } from 'node:net';
-import { detectTls } from '../../../../src/core/etcd/detectTls';
-import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { freePorts, makeCertificates, rejectsWith, type StartEtcdOptions, withEtcd } from '../../../support/etcd';
+import { detectTls } from '#core/etcd/detectTls';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { freePorts, makeCertificates, rejectsWith, type StartEtcdOptions, withEtcd } from '#test/support/etcd/index';
 
 /** As a server with TLS does that rejects the client before its certificate is sent, such as one behind a firewall. */
 function refuseBoth(socket: Socket): void {

@@ -3,12 +3,12 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import { type EtcdOptions, openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { freePorts, type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
-import { eventually } from '../../../support/eventually';
-import { startTcpProxy } from '../../../support/tcpProxy';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { type EtcdOptions, openEtcd } from '#core/etcd/openEtcd';
+import { freePorts, type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { startTcpProxy } from '#test/support/tcpProxy';
 
 const bytes = bytesFromText;
 const key = bytes('/fault');

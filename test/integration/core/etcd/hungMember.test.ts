@@ -1,10 +1,10 @@
 /** One of three members hangs: its process is stopped, while its port and its connections stay open. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { freePorts, type RunningEtcd, startEtcd, withEtcd } from '../../../support/etcd';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { freePorts, type RunningEtcd, startEtcd, withEtcd } from '#test/support/etcd/index';
 
 const key = bytesFromText('/hung');
 

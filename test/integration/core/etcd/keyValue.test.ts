@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { prefixRange } from '../../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
-import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
 
 const bytes = bytesFromText;
 const text = (value: Uint8Array | undefined) => (value === undefined ? undefined : textFromBytes(value));

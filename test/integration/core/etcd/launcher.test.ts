@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { etcdVersionUnderTest, restoreSnapshot, startEtcd } from '../../../support/etcd';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { etcdVersionUnderTest, restoreSnapshot, startEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 function isAlive(pid: number): boolean {
   try {

@@ -3,11 +3,11 @@
  * works.
  */
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import { collectFacts } from '../../../../src/core/health/collectFacts';
-import { rejectsWith, type StartedEtcd, withEtcd } from '../../../support/etcd';
-import { eventually } from '../../../support/eventually';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { collectFacts } from '#core/health/collectFacts';
+import { rejectsWith, type StartedEtcd, withEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
 
 const key = bytesFromText('/learner');
 const timeouts = { call: 20_000 };

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readClients } from '../../../../src/capabilities/keys/lockClients';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { compareKeyspaces } from '../../../../src/core/keyspace/compareKeyspaces';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { findLocks, isElection } from '../../../../src/core/keyspace/locks';
-import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
-import { eventually } from '../../../support/eventually';
+import { readClients } from '#capabilities/keys/lockClients';
+import { bytesFromText } from '#core/base/bytes';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { compareKeyspaces } from '#core/keyspace/compareKeyspaces';
+import { keyText } from '#core/keyspace/keyText';
+import { findLocks, isElection } from '#core/keyspace/locks';
+import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
 
 describe('leases and locks @newEtcd', function () {
   this.timeout(60_000);

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { isEtcdscopeError } from '../../../../src/core/base/errors';
-import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import type { LostWrite } from '../../../../src/core/etcd/lostWrite';
-import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '../../../support/etcd';
-import { eventually } from '../../../support/eventually';
-import { startTcpProxy, type TcpProxy } from '../../../support/tcpProxy';
+import { bytesFromText } from '#core/base/bytes';
+import { isEtcdscopeError } from '#core/base/errors';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import type { LostWrite } from '#core/etcd/lostWrite';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { eventually } from '#test/support/eventually';
+import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
 
 const bytes = bytesFromText;
 

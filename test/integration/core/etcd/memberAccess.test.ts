@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { isEtcdUnderTest, rejectsWith, withEtcd } from '../../../support/etcd';
-import { startTcpProxy } from '../../../support/tcpProxy';
+import { bytesFromText } from '#core/base/bytes';
+import { isEtcdUnderTest, rejectsWith, withEtcd } from '#test/support/etcd/index';
+import { startTcpProxy } from '#test/support/tcpProxy';
 
 const soon = { timeoutMilliseconds: 10_000 };
 

@@ -4,11 +4,11 @@ import { createServer as createHttp2Server } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type Server, type Socket } from 'node:net';
 import { rootCertificates } from 'node:tls';
-import { hasCode } from '../../../../src/core/base/errors';
-import { parseEndpoints } from '../../../../src/core/etcd/endpoint';
-import { reach } from '../../../../src/core/etcd/internal/reach';
-import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { freePorts, makeCertificates, type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
+import { hasCode } from '#core/base/errors';
+import { parseEndpoints } from '#core/etcd/endpoint';
+import { reach } from '#core/etcd/internal/reach';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { freePorts, makeCertificates, type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
 
 const timeouts = { connect: 400, call: 1000 };
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { prefixRange } from '../../../../src/core/base/keyRange';
-import type { KeyValue } from '../../../../src/core/base/keyValue';
-import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { walkValues } from '../../../../src/core/keyspace/walkValues';
-import { loadKeys } from '../../../bench/snapshot/loadKeys';
-import { type RunningEtcd, startEtcd } from '../../../support/etcd';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { KeyValue } from '#core/base/keyValue';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { walkValues } from '#core/keyspace/walkValues';
+import { loadKeys } from '#test/bench/snapshot/loadKeys';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 
 const keys = 20_000;
 const all = prefixRange(bytesFromText('/registry/'));

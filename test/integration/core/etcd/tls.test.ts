@@ -3,17 +3,17 @@ import { once } from 'node:events';
 import { type AddressInfo, connect as connectTcp, createServer as createTcpServer } from 'node:net';
 import { pipeline } from 'node:stream';
 import { connect, createServer } from 'node:tls';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { type EtcdOptions, openEtcd } from '../../../../src/core/etcd/openEtcd';
-import type { TlsOptions } from '../../../../src/core/etcd/tlsOptions';
-import type { Route } from '../../../../src/core/etcd/transport';
+import { bytesFromText } from '#core/base/bytes';
+import { type EtcdOptions, openEtcd } from '#core/etcd/openEtcd';
+import type { TlsOptions } from '#core/etcd/tlsOptions';
+import type { Route } from '#core/etcd/transport';
 import {
   type RunningEtcd,
   rejectsWith,
   type StartEtcdOptions,
   startEtcd,
   type TestCertificates,
-} from '../../../support/etcd';
+} from '#test/support/etcd/index';
 
 const key = bytesFromText('/tls');
 

@@ -3,11 +3,11 @@ import { createHash } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { findBackupStore } from '../../../../src/core/snapshot/backupParts';
-import { openStore } from '../../../../src/sources/files/openStore';
-import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { findBackupStore } from '#core/snapshot/backupParts';
+import { openStore } from '#sources/files/openStore';
+import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 /** Writes the events of a real etcd as gardener/etcd-backup-restore does. */
 function incrementOf(events: readonly object[] | string): Buffer {

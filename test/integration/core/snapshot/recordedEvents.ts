@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { bytesFromText, hexFromBytes, textFromBytes } from '../../../../src/core/base/bytes';
-import { groupBy } from '../../../../src/core/base/collections';
-import { hasCode } from '../../../../src/core/base/errors';
-import { prefixRange } from '../../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import type { WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
+import { bytesFromText, hexFromBytes, textFromBytes } from '#core/base/bytes';
+import { groupBy } from '#core/base/collections';
+import { hasCode } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
 
 const everything = prefixRange(new Uint8Array(0));
 const lastKey = bytesFromText('/last');

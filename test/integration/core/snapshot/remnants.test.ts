@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { type DeletedKey, deletedKeys } from '../../../../src/core/keyspace/deletedKeys';
-import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
-import { carryOutRestoration, planRestoration } from '../../../../src/core/writes/restoration';
-import { plainCodec } from '../../../../src/core/writes/valueCodec';
-import { startEtcd } from '../../../support/etcd';
-import { rejectsWith } from '../../../support/etcd/rejectsWith';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type DeletedKey, deletedKeys } from '#core/keyspace/deletedKeys';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import { carryOutRestoration, planRestoration } from '#core/writes/restoration';
+import { plainCodec } from '#core/writes/valueCodec';
+import { startEtcd } from '#test/support/etcd/index';
+import { rejectsWith } from '#test/support/etcd/rejectsWith';
 
 const prefix = '/registry/configmaps/';
 const objects = 150;

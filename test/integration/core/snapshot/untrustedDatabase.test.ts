@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { prefixRange } from '../../../../src/core/base/keyRange';
-import { openWriteAheadLog } from '../../../../src/core/snapshot/openWriteAheadLog';
-import { startRestorableEtcd, withEtcd } from '../../../support/etcd';
-import { deleteFirstFile, withIndexOf, withoutPagesOf } from '../../../support/etcd/damagedFiles';
-import { fillLogFile } from '../../../support/etcd/fillLogFile';
-import { RegistryRequests } from '../../../support/etcd/registryRequests';
-import { eventually } from '../../../support/eventually';
-import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
+import { deleteFirstFile, withIndexOf, withoutPagesOf } from '#test/support/etcd/damagedFiles';
+import { fillLogFile } from '#test/support/etcd/fillLogFile';
+import { startRestorableEtcd, withEtcd } from '#test/support/etcd/index';
+import { RegistryRequests } from '#test/support/etcd/registryRequests';
+import { eventually } from '#test/support/eventually';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { compareWithTruth, RecordedEvents } from './recordedEvents';
 
 const everything = prefixRange(new Uint8Array(0));

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { cp, readdir, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
-import { createEncryptionConfiguration } from '../../../../src/core/encryption/createEncryptionConfiguration';
-import { encryptAtRest } from '../../../../src/core/encryption/encryptAtRest';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/parseEncryptionConfiguration';
-import { readLoggedPuts } from '../../../../src/core/snapshot/loggedPuts';
-import { withEtcd } from '../../../support/etcd';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { auditEncryption } from '#core/encryption/auditEncryption';
+import { createEncryptionConfiguration } from '#core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '#core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import { readLoggedPuts } from '#core/snapshot/loggedPuts';
+import { withEtcd } from '#test/support/etcd/index';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');
 

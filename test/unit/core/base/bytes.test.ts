@@ -8,7 +8,7 @@ import {
   indexOfBytes,
   startsWithBytes,
   textFromBytes,
-} from '../../../../src/core/base/bytes';
+} from '#core/base/bytes';
 
 const bytes = (...values: number[]) => Uint8Array.from(values);
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { firstNotBefore } from '../../../../src/core/base/collections';
+import { firstNotBefore } from '#core/base/collections';
 
 describe('a binary search', () => {
   it('finds every place in a list, and its end', () => {

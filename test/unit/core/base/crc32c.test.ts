@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { crc32c } from '../../../../src/core/base/checksums';
-import { seededRandom } from '../../../support/seededRandom';
+import { bytesFromText } from '#core/base/bytes';
+import { crc32c } from '#core/base/checksums';
+import { seededRandom } from '#test/support/seededRandom';
 
 describe('crc32c', () => {
   it('has the known sums', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { csvFromRows } from '../../../../src/report/writers/dataFormats';
+import { csvFromRows } from '#report/writers/dataFormats';
 
 const formulaSigns = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
 

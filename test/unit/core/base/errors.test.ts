@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
-import { describeError, EtcdscopeError, hasCode, isEtcdscopeError } from '../../../../src/core/base/errors';
+import { describeError, EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
 
 describe('EtcdscopeError', () => {
   it('says its code and facts, leaving out what is not known', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { firstMatchingAnswer } from '../../../../src/core/base/concurrency';
+import { firstMatchingAnswer } from '#core/base/concurrency';
 
 describe('firstMatchingAnswer', () => {
   const isEven = (value: number) => value % 2 === 0;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { compareBytes, equalBytes, startsWithBytes } from '../../../../src/core/base/bytes';
-import { endOfKeyspace, nextKey, prefixEnd, prefixRange } from '../../../../src/core/base/keyRange';
-import { seededRandom } from '../../../support/seededRandom';
+import { compareBytes, equalBytes, startsWithBytes } from '#core/base/bytes';
+import { endOfKeyspace, nextKey, prefixEnd, prefixRange } from '#core/base/keyRange';
+import { seededRandom } from '#test/support/seededRandom';
 
 const bytes = (...values: number[]) => Uint8Array.from(values);
 

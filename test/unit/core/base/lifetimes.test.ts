@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type Disposable, DisposableStore, toDisposable } from '../../../../src/core/base/disposable';
-import { Emitter } from '../../../../src/core/base/emitter';
+import { type Disposable, DisposableStore, toDisposable } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
 
 describe('DisposableStore', () => {
   it('disposes in reverse order, each once', () => {

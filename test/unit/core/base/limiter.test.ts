@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import { Limiter } from '../../../../src/core/base/concurrency';
-import { hasCode, throwIfAborted } from '../../../../src/core/base/errors';
+import { Limiter } from '#core/base/concurrency';
+import { hasCode, throwIfAborted } from '#core/base/errors';
 
 interface Gate {
   readonly passed: Promise<void>;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { isUnencrypted } from '../../../../src/core/base/localAddresses';
+import { isUnencrypted } from '#core/base/localAddresses';
 
 describe('what crosses a network without TLS', () => {
   for (const url of [

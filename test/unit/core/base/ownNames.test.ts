@@ -3,15 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir, utimes } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import {
-  makeOwnFolder,
-  recordFolderProcess,
-  removeLeftFolders,
-  removeOwnFolder,
-} from '../../../../src/core/base/ownFolders';
-import { skip } from '../../../support/skip';
-import { temporaryFolder } from '../../../support/temporaryFolder';
-import { skipOnWindows } from '../../../support/windows';
+import { makeOwnFolder, recordFolderProcess, removeLeftFolders, removeOwnFolder } from '#core/base/ownFolders';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { skipOnWindows } from '#test/support/windows';
 
 describe('folders that name their process', () => {
   let parent: string;

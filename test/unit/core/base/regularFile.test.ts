@@ -3,17 +3,17 @@ import { execFileSync } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { readConfiguration } from '../../../../src/capabilities/encryption/shared/readConfiguration';
-import { hasCode } from '../../../../src/core/base/errors';
-import { fullPath, openRegularFile, readRegularFile, statRegularFile } from '../../../../src/core/base/regularFile';
-import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
-import { readFormat } from '../../../../src/core/snapshot/unpacking';
-import { unpackSnapshot } from '../../../../src/sources/files/unpackSnapshot';
-import { readTlsFiles } from '../../../../src/sources/openConnection';
-import { findConfigurations } from '../../../../src/vscode/shared/atRest/foundConfigurations';
-import { skip } from '../../../support/skip';
-import { temporaryFolder } from '../../../support/temporaryFolder';
-import { skipOnWindows } from '../../../support/windows';
+import { readConfiguration } from '#capabilities/encryption/shared/readConfiguration';
+import { hasCode } from '#core/base/errors';
+import { fullPath, openRegularFile, readRegularFile, statRegularFile } from '#core/base/regularFile';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import { readFormat } from '#core/snapshot/unpacking';
+import { unpackSnapshot } from '#sources/files/unpackSnapshot';
+import { readTlsFiles } from '#sources/openConnection';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { skipOnWindows } from '#test/support/windows';
+import { findConfigurations } from '#vscode/shared/atRest/foundConfigurations';
 
 describe('regular files', () => {
   let directory: string;

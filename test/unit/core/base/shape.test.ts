@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { count, list, nothing, oneOf, optional, record, text } from '../../../../src/core/base/shape';
-import { serializeStartData } from '../../../../src/protocol/contract';
+import { count, list, nothing, oneOf, optional, record, text } from '#core/base/shape';
+import { serializeStartData } from '#protocol/contract';
 
 describe('shapes of messages', () => {
   it('take what they stand for, and nothing else', () => {

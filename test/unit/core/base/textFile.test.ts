@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { text as readAll } from 'node:stream/consumers';
-import { streamAsUtf8, toUtf8 } from '../../../../src/core/base/textFile';
-import { encodingsOfWindows } from '../../../support/encodingsOfWindows';
+import { streamAsUtf8, toUtf8 } from '#core/base/textFile';
+import { encodingsOfWindows } from '#test/support/encodingsOfWindows';
 
 describe('a text file', () => {
   const text = 'Grüße\r\n😀 \ufeff 键\n';

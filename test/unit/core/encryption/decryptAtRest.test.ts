@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, equalBytes, textFromBytes } from '../../../../src/core/base/bytes';
-import { EtcdscopeError, hasCode } from '../../../../src/core/base/errors';
-import { type DecryptedValue, decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
-import { encryptAtRest } from '../../../../src/core/encryption/encryptAtRest';
-import type { KmsDecryptRequest } from '../../../../src/core/encryption/kmsDecrypt';
-import { parseAtRest } from '../../../../src/core/encryption/parseAtRest';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/parseEncryptionConfiguration';
+import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import { type DecryptedValue, decryptAtRest } from '#core/encryption/decryptAtRest';
+import { encryptAtRest } from '#core/encryption/encryptAtRest';
+import type { KmsDecryptRequest } from '#core/encryption/kmsDecrypt';
+import { parseAtRest } from '#core/encryption/parseAtRest';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
 import { allKeys, oneOfEach, plugin, secondKms, secret32, value } from './envelopes';
 
 const etcdKey = bytesFromText('/registry/secrets/default/token');

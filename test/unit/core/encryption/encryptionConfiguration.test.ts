@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { type ConfigurationError, isConfigurationError } from '../../../../src/core/encryption/configurationError';
-import { createEncryptionConfiguration } from '../../../../src/core/encryption/createEncryptionConfiguration';
-import { decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
-import { encryptAtRest } from '../../../../src/core/encryption/encryptAtRest';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { type ConfigurationError, isConfigurationError } from '#core/encryption/configurationError';
+import { createEncryptionConfiguration } from '#core/encryption/createEncryptionConfiguration';
+import { decryptAtRest } from '#core/encryption/decryptAtRest';
+import { encryptAtRest } from '#core/encryption/encryptAtRest';
 import {
   type EncryptionProvider,
   groupResourceFrom,
   groupResourceText,
   providersOf,
-} from '../../../../src/core/encryption/encryptionConfiguration';
-import { localProviderKinds, localProviders } from '../../../../src/core/encryption/localProviders';
-import { parseAtRest } from '../../../../src/core/encryption/parseAtRest';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/parseEncryptionConfiguration';
+} from '#core/encryption/encryptionConfiguration';
+import { localProviderKinds, localProviders } from '#core/encryption/localProviders';
+import { parseAtRest } from '#core/encryption/parseAtRest';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
 
 const secret16 = Buffer.from('sixteen bytes ok').toString('base64');
 const secret32 = Buffer.from('thirty-two bytes are this long..').toString('base64');

@@ -1,13 +1,13 @@
 import { createHmac, randomBytes } from 'node:crypto';
-import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
-import type { EncryptedObject } from '../../../../src/core/encryption/atRestEnvelope';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import type { EncryptedObject } from '#core/encryption/atRestEnvelope';
 import {
   sealAesCbc,
   sealAesGcm,
   sealExtendedNonceGcm,
   sealSecretbox,
-} from '../../../../src/core/encryption/internal/envelope/ciphers';
-import { writeEncryptedObject } from '../../../../src/core/encryption/internal/envelope/encryptedObject';
+} from '#core/encryption/internal/envelope/ciphers';
+import { writeEncryptedObject } from '#core/encryption/internal/envelope/encryptedObject';
 
 /** Encrypted values made by hand, for what the real cluster's state lacks. */
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
-import type { AtRestEnvelope } from '../../../../src/core/encryption/atRestEnvelope';
-import { parseAtRest } from '../../../../src/core/encryption/parseAtRest';
-import { seededRandom } from '../../../support/seededRandom';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import type { AtRestEnvelope } from '#core/encryption/atRestEnvelope';
+import { parseAtRest } from '#core/encryption/parseAtRest';
+import { seededRandom } from '#test/support/seededRandom';
 import { oneOfEach, secondKms, value } from './envelopes';
 
 const etcdKey = bytesFromText('/registry/secrets/default/token');

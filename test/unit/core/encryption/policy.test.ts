@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
-import { createEncryptionConfiguration } from '../../../../src/core/encryption/createEncryptionConfiguration';
-import { encryptAtRest } from '../../../../src/core/encryption/encryptAtRest';
-import type { EncryptionPolicy } from '../../../../src/core/encryption/encryptionPolicy';
-import { policyPrefixes } from '../../../../src/core/encryption/encryptionPolicy';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/parseEncryptionConfiguration';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { auditEncryption } from '#core/encryption/auditEncryption';
+import { createEncryptionConfiguration } from '#core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '#core/encryption/encryptAtRest';
+import type { EncryptionPolicy } from '#core/encryption/encryptionPolicy';
+import { policyPrefixes } from '#core/encryption/encryptionPolicy';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { createEncryptionConfiguration } from '../../../../src/core/encryption/createEncryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/parseEncryptionConfiguration';
-import { nextRolloutFile, rolloutStage } from '../../../../src/core/encryption/rolloutStage';
+import { createEncryptionConfiguration } from '#core/encryption/createEncryptionConfiguration';
+import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
+import { nextRolloutFile, rolloutStage } from '#core/encryption/rolloutStage';
 
 describe('the files of a rollout', () => {
   const plugin = { name: 'vault', endpoint: 'unix:///run/kms.sock' };

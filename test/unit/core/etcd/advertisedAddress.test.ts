@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { usualMetricsAddresses } from '../../../../src/core/etcd/advertisedAddress';
-import { parseEndpoints } from '../../../../src/core/etcd/endpoint';
-import type { Transport } from '../../../../src/core/etcd/transport';
+import { usualMetricsAddresses } from '#core/etcd/advertisedAddress';
+import { parseEndpoints } from '#core/etcd/endpoint';
+import type { Transport } from '#core/etcd/transport';
 
 describe('the usual addresses of metrics', () => {
   const ssh = { routeTo: () => assert.fail(), close: () => undefined };

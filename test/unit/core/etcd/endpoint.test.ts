@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { hasCode } from '../../../../src/core/base/errors';
-import { parseEndpoints } from '../../../../src/core/etcd/endpoint';
+import { hasCode } from '#core/base/errors';
+import { parseEndpoints } from '#core/etcd/endpoint';
 
 const urls = (texts: readonly string[], hasTls = false) => parseEndpoints(texts, hasTls).map(({ url }) => url);
 

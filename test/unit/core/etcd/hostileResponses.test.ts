@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
 import { status } from '@grpc/grpc-js';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { prefixRange } from '../../../../src/core/base/keyRange';
-import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import { WatchResponseReader } from '../../../../src/core/etcd/internal/watch/watchMessages';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { WatchResponseReader } from '#core/etcd/internal/watch/watchMessages';
 import {
   BinaryReader,
   BinaryWriter,
@@ -13,9 +13,9 @@ import {
   writeInt64,
   writeMessage,
   writeText,
-} from '../../../../src/core/etcd/internal/wire';
-import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { type HostileServer, hostilePaths, rejectsWith, startHostileServer } from '../../../support/etcd';
+} from '#core/etcd/internal/wire';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { type HostileServer, hostilePaths, rejectsWith, startHostileServer } from '#test/support/etcd/index';
 
 const key = bytesFromText('/a');
 const manyBytes = 30_000_000;

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
-import { readCertificate } from '../../../../src/core/etcd/internal/members/handshake';
-import { HttpReader } from '../../../../src/core/etcd/internal/members/httpGet';
-import { makeCertificates, type TestCertificates } from '../../../support/etcd/certificates';
+import { readCertificate } from '#core/etcd/internal/members/handshake';
+import { HttpReader } from '#core/etcd/internal/members/httpGet';
+import { makeCertificates, type TestCertificates } from '#test/support/etcd/certificates';
 
 describe('reading over HTTP from a member', () => {
   const never = new AbortController().signal;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { parseEndpoints } from '../../../../src/core/etcd/endpoint';
-import { Cluster } from '../../../../src/core/etcd/internal/cluster';
-import { MemberChannel } from '../../../../src/core/etcd/internal/memberChannel';
-import type { TlsMaterial } from '../../../../src/core/etcd/internal/tlsMaterial';
-import { MemberAccess } from '../../../../src/core/etcd/memberAccess';
+import { parseEndpoints } from '#core/etcd/endpoint';
+import { Cluster } from '#core/etcd/internal/cluster';
+import { MemberChannel } from '#core/etcd/internal/memberChannel';
+import type { TlsMaterial } from '#core/etcd/internal/tlsMaterial';
+import { MemberAccess } from '#core/etcd/memberAccess';
 
 const credentials = { username: 'root', password: 'secret' };
 

@@ -1,21 +1,10 @@
 import assert from 'node:assert/strict';
-import { isLoopback } from '../../../../src/core/base/localAddresses';
-import { advertisedAddress } from '../../../../src/core/etcd/advertisedAddress';
-import { type Endpoint, parseEndpoints } from '../../../../src/core/etcd/endpoint';
-import { statusMethod } from '../../../../src/core/etcd/internal/clusterMessages';
-import {
-  alarmListMethod,
-  authStatusMethod,
-  hashKvMethod,
-} from '../../../../src/core/etcd/internal/members/memberMessages';
-import {
-  BinaryWriter,
-  writeFlag,
-  writeInt64,
-  writeMessage,
-  writeNumber,
-  writeText,
-} from '../../../../src/core/etcd/internal/wire';
+import { isLoopback } from '#core/base/localAddresses';
+import { advertisedAddress } from '#core/etcd/advertisedAddress';
+import { type Endpoint, parseEndpoints } from '#core/etcd/endpoint';
+import { statusMethod } from '#core/etcd/internal/clusterMessages';
+import { alarmListMethod, authStatusMethod, hashKvMethod } from '#core/etcd/internal/members/memberMessages';
+import { BinaryWriter, writeFlag, writeInt64, writeMessage, writeNumber, writeText } from '#core/etcd/internal/wire';
 
 function message(write: (writer: BinaryWriter) => void): Uint8Array {
   const writer = new BinaryWriter();

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { type ErrorFacts, hasCode } from '../../../../src/core/base/errors';
-import { checkTlsMaterial } from '../../../../src/core/etcd/internal/tlsMaterial';
-import type { TlsOptions } from '../../../../src/core/etcd/tlsOptions';
-import { makeCertificates } from '../../../support/etcd/certificates';
+import { type ErrorFacts, hasCode } from '#core/base/errors';
+import { checkTlsMaterial } from '#core/etcd/internal/tlsMaterial';
+import type { TlsOptions } from '#core/etcd/tlsOptions';
+import { makeCertificates } from '#test/support/etcd/certificates';
 
 describe('TLS material', () => {
   const { ca, otherCa, client, otherClient, encryptedClientKey, passphrase } = makeCertificates();

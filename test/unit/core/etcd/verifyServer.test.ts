@@ -6,9 +6,9 @@
 import assert from 'node:assert/strict';
 import { createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
-import { readCertificateFields } from '../../../../src/core/etcd/internal/tls/certificateFields';
-import { verifyServerCertificate } from '../../../../src/core/etcd/internal/tls/verifyServer';
-import { joinCertificates, serverCases } from '../../../integration/connections/likeEtcdctl/serverCertificates';
+import { readCertificateFields } from '#core/etcd/internal/tls/certificateFields';
+import { verifyServerCertificate } from '#core/etcd/internal/tls/verifyServer';
+import { joinCertificates, serverCases } from '#test/integration/connections/likeEtcdctl/serverCertificates';
 import {
   authorityShape,
   type CertificateShape,
@@ -16,8 +16,8 @@ import {
   issueCertificate,
   nameConstraints,
   serverShape,
-} from '../../../support/etcd/issueCertificate';
-import { seededRandom } from '../../../support/seededRandom';
+} from '#test/support/etcd/issueCertificate';
+import { seededRandom } from '#test/support/seededRandom';
 
 describe('verifyServerCertificate', () => {
   const root = issueCertificate({ ...authorityShape, commonName: 'root' });

@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, concatBytes, hexFromBytes } from '../../../../src/core/base/bytes';
-import {
-  encodeWatchCreate,
-  encodeWatchProgress,
-  WatchResponseReader,
-} from '../../../../src/core/etcd/internal/watch/watchMessages';
-import { seededRandom } from '../../../support/seededRandom';
+import { bytesFromText, concatBytes, hexFromBytes } from '#core/base/bytes';
+import { encodeWatchCreate, encodeWatchProgress, WatchResponseReader } from '#core/etcd/internal/watch/watchMessages';
+import { seededRandom } from '#test/support/seededRandom';
 
 const bytes = bytesFromText;
 const hex = (...parts: string[]) => new Uint8Array(Buffer.from(parts.join('').replaceAll(' ', ''), 'hex'));

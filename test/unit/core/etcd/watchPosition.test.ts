@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { WatchPosition } from '../../../../src/core/etcd/internal/watch/watchPosition';
-import type { WatchEvent } from '../../../../src/core/etcd/watchKeys';
-import { seededRandom } from '../../../support/seededRandom';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { WatchPosition } from '#core/etcd/internal/watch/watchPosition';
+import type { WatchEvent } from '#core/etcd/watchKeys';
+import { seededRandom } from '#test/support/seededRandom';
 
 function event(name: string): WatchEvent {
   const [revision = '', key = ''] = name.split(' ');

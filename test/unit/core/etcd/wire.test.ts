@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
-import { authenticateMethod, memberListMethod, statusMethod } from '../../../../src/core/etcd/internal/clusterMessages';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { authenticateMethod, memberListMethod, statusMethod } from '#core/etcd/internal/clusterMessages';
 import {
   deleteRangeMethod,
   rangeMethod,
@@ -8,8 +8,8 @@ import {
   readTransactionMethod,
   sharingRangeMethod,
   transactionMethod,
-} from '../../../../src/core/etcd/internal/keyValueMessages';
-import { BinaryReader, BinaryWriter } from '../../../../src/core/etcd/internal/wire';
+} from '#core/etcd/internal/keyValueMessages';
+import { BinaryReader, BinaryWriter } from '#core/etcd/internal/wire';
 
 const bytes = bytesFromText;
 const hex = (...parts: string[]) => new Uint8Array(Buffer.from(parts.join('').replaceAll(' ', ''), 'hex'));
@@ -18,7 +18,7 @@ const toHex = (message: Uint8Array) => Buffer.from(message).toString('hex');
 /** A field of bytes with a length below 128. */
 const field = (tag: string, content: Uint8Array) => concatBytes(hex(tag), new Uint8Array([content.length]), content);
 
-import { seededRandom } from '../../../support/seededRandom';
+import { seededRandom } from '#test/support/seededRandom';
 
 const everything = { key: hex('00'), rangeEnd: hex('00') };
 

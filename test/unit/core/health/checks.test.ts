@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
+import type { HealthFacts, MemberFacts } from '#core/health/healthFacts';
 import {
   checkOf,
   denied,
@@ -12,7 +12,7 @@ import {
   three,
   timeout,
   unreachable,
-} from '../../../support/healthFacts';
+} from '#test/support/healthFacts';
 
 describe('checks of the health report', () => {
   describe('space', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { CheckStatus } from '../../../../src/core/health/checkResult';
-import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
-import type { Problem } from '../../../../src/core/health/healthFacts';
-import { checkList } from '../../../../src/core/health/internal/checks/checkList';
+import type { CheckStatus } from '#core/health/checkResult';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { Problem } from '#core/health/healthFacts';
+import { checkList } from '#core/health/internal/checks/checkList';
 import {
   allTook,
   checkOf,
@@ -16,7 +16,7 @@ import {
   three,
   timeout,
   unreachable,
-} from '../../../support/healthFacts';
+} from '#test/support/healthFacts';
 
 describe('evaluateHealth', () => {
   it('gives each check its own position in a report', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { membersWithoutNode } from '../../../../src/core/health/membersWithoutNode';
-import { MemoryReader } from '../../../support/memoryReader';
+import { membersWithoutNode } from '#core/health/membersWithoutNode';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const members = (...names: readonly string[]) => names.map((name, index) => ({ id: BigInt(index + 1), name }));
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { clockOffset } from '../../../../src/core/health/internal/members/measureMember';
-import { leaderOf, quorumOf } from '../../../../src/core/health/quorum';
-import { alarmType, statusAlarms } from '../../../../src/core/health/statusAlarms';
-import { memberFacts, statusFacts, unreachable } from '../../../support/healthFacts';
+import { clockOffset } from '#core/health/internal/members/measureMember';
+import { leaderOf, quorumOf } from '#core/health/quorum';
+import { alarmType, statusAlarms } from '#core/health/statusAlarms';
+import { memberFacts, statusFacts, unreachable } from '#test/support/healthFacts';
 
 describe('clockOffset', () => {
   const now = 1_700_000_000_000;

@@ -5,11 +5,11 @@ import {
   HistogramBuilder,
   quantile,
   subtractHistograms,
-} from '../../../../src/core/health/histogram';
-import { MetricsMemory } from '../../../../src/core/health/memberMetrics';
-import { prometheusSamples } from '../../../../src/core/health/prometheusText';
-import { readMemberMetrics, wantedFamilies } from '../../../../src/core/health/readMemberMetrics';
-import { seededRandom } from '../../../support/seededRandom';
+} from '#core/health/histogram';
+import { MetricsMemory } from '#core/health/memberMetrics';
+import { prometheusSamples } from '#core/health/prometheusText';
+import { readMemberMetrics, wantedFamilies } from '#core/health/readMemberMetrics';
+import { seededRandom } from '#test/support/seededRandom';
 
 function samples(text: string) {
   return [...prometheusSamples(text, () => true)].map(({ name, labels, value }) => [

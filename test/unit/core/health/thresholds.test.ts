@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import type { CheckStatus } from '../../../../src/core/health/checkResult';
-import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
-import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
-import type { CheckId } from '../../../../src/core/health/healthReport';
-import { defaultThresholds, type ThresholdName } from '../../../../src/core/health/thresholds';
-import { allTook, healthFacts, memberFacts, metricsFacts, statusFacts, takenAt } from '../../../support/healthFacts';
+import { bytesFromText } from '#core/base/bytes';
+import type { CheckStatus } from '#core/health/checkResult';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { HealthFacts, MemberFacts } from '#core/health/healthFacts';
+import type { CheckId } from '#core/health/healthReport';
+import { defaultThresholds, type ThresholdName } from '#core/health/thresholds';
+import { allTook, healthFacts, memberFacts, metricsFacts, statusFacts, takenAt } from '#test/support/healthFacts';
 
 const hour = 60 * 60 * 1000;
 const day = 24 * hour;

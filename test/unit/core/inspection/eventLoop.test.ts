@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { Lexer } from 'yaml';
-import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { type Collector, inspect } from '../../../../src/core/inspection/inspect';
-import { searchValues } from '../../../../src/core/inspection/searchValues';
-import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
-import { walkValues } from '../../../../src/core/keyspace/walkValues';
-import { maxAtOnce } from '../../../../src/core/kubernetes/textThread';
-import { parseFieldQuery } from '../../../../src/core/kubernetes/valueQuery';
-import { withLoopTurns } from '../../../support/loopTurns';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { type Collector, inspect } from '#core/inspection/inspect';
+import { searchValues } from '#core/inspection/searchValues';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { walkValues } from '#core/keyspace/walkValues';
+import { maxAtOnce } from '#core/kubernetes/textThread';
+import { parseFieldQuery } from '#core/kubernetes/valueQuery';
+import { withLoopTurns } from '#test/support/loopTurns';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const values = 12;
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { exportFolder } from '../../../../src/core/inspection/exportFolder';
-import { storedKeys } from '../../../support/kubernetesA';
-import { MemoryReader } from '../../../support/memoryReader';
-import { temporaryFolder } from '../../../support/temporaryFolder';
-import { privateFileMode } from '../../../support/windows';
+import { bytesFromText } from '#core/base/bytes';
+import { exportFolder } from '#core/inspection/exportFolder';
+import { storedKeys } from '#test/support/kubernetesA';
+import { MemoryReader } from '#test/support/memoryReader';
+import { temporaryFolder } from '#test/support/temporaryFolder';
+import { privateFileMode } from '#test/support/windows';
 
 describe('exporting keys as files', () => {
   let parent: string;

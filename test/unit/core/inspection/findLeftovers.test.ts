@@ -1,12 +1,9 @@
 import assert from 'node:assert/strict';
-import {
-  leftoverFinding,
-  terminatingFinding,
-} from '../../../../src/capabilities/maintenance/leftovers/leftoverFindings';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { findLeftovers } from '../../../../src/core/inspection/findLeftovers';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { MemoryReader } from '../../../support/memoryReader';
+import { leftoverFinding, terminatingFinding } from '#capabilities/maintenance/leftovers/leftoverFindings';
+import { bytesFromText } from '#core/base/bytes';
+import { findLeftovers } from '#core/inspection/findLeftovers';
+import { keyText } from '#core/keyspace/keyText';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const uid = (index: number) => `${String(index).padStart(8, '0')}-1111-4222-8333-444444444444`;
 const now = '2026-12-01T12:00:00Z';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { IntegerSet } from '../../../../src/core/inspection/internal/leftovers/integerSet';
+import { IntegerSet } from '#core/inspection/internal/leftovers/integerSet';
 
 describe('a set of integers', () => {
   it('answers as a Set does while it grows', () => {

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { SpaceTree } from '../../../../src/core/inspection/internal/spaceTree';
-import { measureSpace } from '../../../../src/core/inspection/measureSpace';
-import type { SpaceArea, SpaceTotals } from '../../../../src/core/inspection/spaceTotals';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { isJsonObject } from '../../../../src/core/kubernetes/json';
-import { storedKeys } from '../../../support/kubernetesA';
-import { MemoryReader } from '../../../support/memoryReader';
-import { seededRandom } from '../../../support/seededRandom';
+import { bytesFromText } from '#core/base/bytes';
+import { SpaceTree } from '#core/inspection/internal/spaceTree';
+import { measureSpace } from '#core/inspection/measureSpace';
+import type { SpaceArea, SpaceTotals } from '#core/inspection/spaceTotals';
+import { keyText } from '#core/keyspace/keyText';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isJsonObject } from '#core/kubernetes/json';
+import { storedKeys } from '#test/support/kubernetesA';
+import { MemoryReader } from '#test/support/memoryReader';
+import { seededRandom } from '#test/support/seededRandom';
 
 const sumOf = (totals: readonly SpaceTotals[]): SpaceTotals => ({
   keys: totals.reduce((sum, { keys }) => sum + keys, 0),

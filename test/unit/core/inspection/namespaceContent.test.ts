@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { namespaceContent } from '../../../../src/core/inspection/namespaceContent';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { namespaceContent } from '#core/inspection/namespaceContent';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const contentOf = (keys: readonly string[], namespace: string) =>
   namespaceContent(new MemoryReader(keys), bytesFromText(namespace));

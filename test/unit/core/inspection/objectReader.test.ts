@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { ObjectReader } from '../../../../src/core/inspection/objectReader';
-import { MemoryReader } from '../../../support/memoryReader';
+import { ObjectReader } from '#core/inspection/objectReader';
+import { MemoryReader } from '#test/support/memoryReader';
 
 describe('the Pods of a workload', () => {
   it('are incomplete if a Pod of the namespace cannot be read', async () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { readNames } from '../../../../src/capabilities/values/clusterObjects';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { objectUsers } from '../../../../src/core/inspection/objectUsers';
-import { usersText } from '../../../../src/vscode/values/references/usersText';
-import { storedKeys, truthFiles } from '../../../support/kubernetesA';
-import { MemoryReader } from '../../../support/memoryReader';
+import { readNames } from '#capabilities/values/clusterObjects';
+import { bytesFromText } from '#core/base/bytes';
+import { objectUsers } from '#core/inspection/objectUsers';
+import { storedKeys, truthFiles } from '#test/support/kubernetesA';
+import { MemoryReader } from '#test/support/memoryReader';
+import { usersText } from '#vscode/values/references/usersText';
 
 describe('the objects of a real cluster', () => {
   const reader = new MemoryReader();

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { findLeftovers } from '../../../../src/core/inspection/findLeftovers';
-import { storedVersions } from '../../../../src/core/inspection/storedVersions';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { findLeftovers } from '#core/inspection/findLeftovers';
+import { storedVersions } from '#core/inspection/storedVersions';
+import { MemoryReader } from '#test/support/memoryReader';
 
 function readerOf(objects: Readonly<Record<string, object>>): MemoryReader {
   const reader = new MemoryReader();

@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { mock } from 'node:test';
-import { emptyBytes } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { prefixRange } from '../../../../src/core/base/keyRange';
-import type { KeyValue } from '../../../../src/core/base/keyValue';
-import { storedVersions } from '../../../../src/core/inspection/storedVersions';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { walkValues } from '../../../../src/core/keyspace/walkValues';
-import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
-import type { SnapshotStore } from '../../../../src/core/snapshot/snapshotStore';
-import { unpackDemoSnapshot } from '../../../support/demo/demoEtcd';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { emptyBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import type { KeyValue } from '#core/base/keyValue';
+import { storedVersions } from '#core/inspection/storedVersions';
+import { keyText } from '#core/keyspace/keyText';
+import { walkValues } from '#core/keyspace/walkValues';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import { unpackDemoSnapshot } from '#test/support/demo/demoEtcd';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('scanning a snapshot file', () => {
   let directory: string;

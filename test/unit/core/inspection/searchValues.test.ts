@@ -1,23 +1,18 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { searchValues, type ValuesProgress } from '../../../../src/core/inspection/searchValues';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { encodeNew } from '../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { renderYaml } from '../../../../src/core/kubernetes/renderValue';
-import { replacementsInThread } from '../../../../src/core/kubernetes/textThread';
-import {
-  fieldQueryOrProblem,
-  parseFieldQuery,
-  type TextQuery,
-  type ValueQuery,
-} from '../../../../src/core/kubernetes/valueQuery';
-import { valueReplacer } from '../../../../src/vscode/shared/replacements/replaceInValue';
-import { storedKeys } from '../../../support/kubernetesA';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { searchValues, type ValuesProgress } from '#core/inspection/searchValues';
+import { keyText } from '#core/keyspace/keyText';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderYaml } from '#core/kubernetes/renderValue';
+import { replacementsInThread } from '#core/kubernetes/textThread';
+import { fieldQueryOrProblem, parseFieldQuery, type TextQuery, type ValueQuery } from '#core/kubernetes/valueQuery';
+import { storedKeys } from '#test/support/kubernetesA';
+import { MemoryReader } from '#test/support/memoryReader';
+import { valueReplacer } from '#vscode/shared/replacements/replaceInValue';
 
 /** An expression that takes years for one of two texts. */
 const slowQuery: TextQuery = { kind: 'regularExpression', text: '^(a+)+$' };

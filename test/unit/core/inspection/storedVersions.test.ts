@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { storedVersions } from '../../../../src/core/inspection/storedVersions';
-import { storedKeys } from '../../../support/kubernetesA';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { storedVersions } from '#core/inspection/storedVersions';
+import { storedKeys } from '#test/support/kubernetesA';
+import { MemoryReader } from '#test/support/memoryReader';
 
 /**
  * The API version at the beginning of a value, found in the plainest way: protobuf's two first strings, or JSON's own

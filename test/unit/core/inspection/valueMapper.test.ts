@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import type { KeyValue } from '../../../../src/core/base/keyValue';
-import { useProcessors } from '../../../../src/core/base/processors';
-import { leftoversTask, summarizeObject } from '../../../../src/core/inspection/internal/leftovers/objectFacts';
-import { mapPages, minKeysOfThread } from '../../../../src/core/inspection/valueMapper';
-import { orderTask, type TaskOrder } from '../../../../src/core/inspection/valueTask';
-import type { Summary } from '../../../../src/core/keyspace/cachedPage';
-import { storedKeys } from '../../../support/kubernetesA';
+import type { KeyValue } from '#core/base/keyValue';
+import { useProcessors } from '#core/base/processors';
+import { leftoversTask, summarizeObject } from '#core/inspection/internal/leftovers/objectFacts';
+import { mapPages, minKeysOfThread } from '#core/inspection/valueMapper';
+import { orderTask, type TaskOrder } from '#core/inspection/valueTask';
+import type { Summary } from '#core/keyspace/cachedPage';
+import { storedKeys } from '#test/support/kubernetesA';
 
 describe('the values of a large walk', () => {
   const numbers = { version: 1n, modRevision: 1n, createRevision: 1n };

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { countKeys, sampleKeys } from '../../../../src/core/keyspace/countKeys';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { countKeys, sampleKeys } from '#core/keyspace/countKeys';
+import { keyText } from '#core/keyspace/keyText';
+import { MemoryReader } from '#test/support/memoryReader';
 
 describe('countKeys and sampleKeys', () => {
   const reader = new MemoryReader(['a', 'a/1', 'a/2', 'a/3', 'b', Uint8Array.of(0xff, 0xff)]);

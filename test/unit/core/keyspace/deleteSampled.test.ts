@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { hasNewKeys, type KeySample } from '../../../../src/core/keyspace/countKeys';
+import { bytesFromText } from '#core/base/bytes';
+import { hasNewKeys, type KeySample } from '#core/keyspace/countKeys';
 
 describe('hasNewKeys', () => {
   const sample = (count: number, keys: Readonly<Record<string, bigint>>): KeySample => ({

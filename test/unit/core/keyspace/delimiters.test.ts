@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { delimitersFrom, parentOf, withoutDelimiter } from '../../../../src/core/keyspace/delimiters';
-import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { delimitersFrom, parentOf, withoutDelimiter } from '#core/keyspace/delimiters';
+import { listLevel } from '#core/keyspace/listLevel';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString();
 

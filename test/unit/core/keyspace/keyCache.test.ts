@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
-import { keyQuery } from '../../../../src/capabilities/search/shared/keyQuery';
-import { maxRankedKeys, RankedKeys } from '../../../../src/capabilities/search/shared/rankedKeys';
-import { bytesFromText, compareBytes, concatBytes, emptyBytes, hexFromBytes } from '../../../../src/core/base/bytes';
-import { prefixRange } from '../../../../src/core/base/keyRange';
-import { CachedPage } from '../../../../src/core/keyspace/cachedPage';
-import { type CachedReading, KeyCache } from '../../../../src/core/keyspace/keyCache';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { cachedReader, type ReadCachedOptions, readCached } from '../../../../src/core/keyspace/readCached';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { storedKeys } from '../../../support/kubernetesA';
-import { type KeyChange, MemoryReader } from '../../../support/memoryReader';
-import { seededRandom } from '../../../support/seededRandom';
+import { keyQuery } from '#capabilities/search/shared/keyQuery';
+import { maxRankedKeys, RankedKeys } from '#capabilities/search/shared/rankedKeys';
+import { bytesFromText, compareBytes, concatBytes, emptyBytes, hexFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import { CachedPage } from '#core/keyspace/cachedPage';
+import { type CachedReading, KeyCache } from '#core/keyspace/keyCache';
+import { keyText } from '#core/keyspace/keyText';
+import { listLevel } from '#core/keyspace/listLevel';
+import { cachedReader, type ReadCachedOptions, readCached } from '#core/keyspace/readCached';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { storedKeys } from '#test/support/kubernetesA';
+import { type KeyChange, MemoryReader } from '#test/support/memoryReader';
+import { seededRandom } from '#test/support/seededRandom';
 
 const everything = prefixRange(emptyBytes);
 const numbered = (count: number, name: (number: string) => string) =>

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { posix } from 'node:path';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { keyFromPath, pathFromKey } from '../../../../src/core/keyspace/keyPath';
-import { seededRandom } from '../../../support/seededRandom';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { keyFromPath, pathFromKey } from '#core/keyspace/keyPath';
+import { seededRandom } from '#test/support/seededRandom';
 
 describe('keyPath', function () {
   this.timeout(120_000);

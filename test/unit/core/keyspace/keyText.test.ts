@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { seededRandom } from '../../../support/seededRandom';
+import { bytesFromText } from '#core/base/bytes';
+import { keyText } from '#core/keyspace/keyText';
+import { seededRandom } from '#test/support/seededRandom';
 
 describe('keyText', function () {
   this.timeout(60_000);

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { EtcdscopeError } from '../../../../src/core/base/errors';
-import { endOfKeyspace, type KeyRange, prefixRange } from '../../../../src/core/base/keyRange';
-import type { RangeRequest } from '../../../../src/core/base/keyValue';
-import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { limitedReader, unitedSpans } from '../../../../src/core/keyspace/limitedReader';
-import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { isInRange, reachesRangeEnd, type Span } from '../../../../src/core/keyspace/spans';
-import { walkKeys } from '../../../../src/core/keyspace/walkKeys';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { endOfKeyspace, type KeyRange, prefixRange } from '#core/base/keyRange';
+import type { RangeRequest } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import { limitedReader, unitedSpans } from '#core/keyspace/limitedReader';
+import { listLevel } from '#core/keyspace/listLevel';
+import { isInRange, reachesRangeEnd, type Span } from '#core/keyspace/spans';
+import { walkKeys } from '#core/keyspace/walkKeys';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const bytes = bytesFromText;
 const span = (key: string, rangeEnd: string): Span => ({ key: bytes(key), rangeEnd: bytes(rangeEnd) });

@@ -1,18 +1,11 @@
 import assert from 'node:assert/strict';
-import {
-  bytesFromText,
-  compareBytes,
-  concatBytes,
-  equalBytes,
-  indexOfBytes,
-  startsWithBytes,
-} from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import type { LevelChild, LevelCursor } from '../../../../src/core/keyspace/levelChild';
-import { type LevelPage, type ListLevelOptions, listLevel } from '../../../../src/core/keyspace/listLevel';
-import { MemoryReader } from '../../../support/memoryReader';
-import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
+import { bytesFromText, compareBytes, concatBytes, equalBytes, indexOfBytes, startsWithBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { keyText } from '#core/keyspace/keyText';
+import type { LevelChild, LevelCursor } from '#core/keyspace/levelChild';
+import { type LevelPage, type ListLevelOptions, listLevel } from '#core/keyspace/listLevel';
+import { MemoryReader } from '#test/support/memoryReader';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
 
 const nothing = new Uint8Array(0);
 const manyKeys = 1_000_000;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { listPageBefore } from '../../../../src/core/keyspace/pageBefore';
-import { MemoryReader } from '../../../support/memoryReader';
-import { seededRandom } from '../../../support/seededRandom';
+import { bytesFromText } from '#core/base/bytes';
+import { keyText } from '#core/keyspace/keyText';
+import { listLevel } from '#core/keyspace/listLevel';
+import { listPageBefore } from '#core/keyspace/pageBefore';
+import { MemoryReader } from '#test/support/memoryReader';
+import { seededRandom } from '#test/support/seededRandom';
 
 const delimiter = '/';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { readKey, readKeyAtRevision } from '../../../../src/core/keyspace/readKey';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
+import { MemoryReader } from '#test/support/memoryReader';
 
 describe('reading one key', () => {
   const key = bytesFromText('/a');

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { type KeyRange, prefixRange } from '../../../../src/core/base/keyRange';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { unitedSpans } from '../../../../src/core/keyspace/limitedReader';
-import { isReadable, readablePrefixes } from '../../../../src/core/keyspace/readableKeyspace';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { type KeyRange, prefixRange } from '#core/base/keyRange';
+import { keyText } from '#core/keyspace/keyText';
+import { unitedSpans } from '#core/keyspace/limitedReader';
+import { isReadable, readablePrefixes } from '#core/keyspace/readableKeyspace';
 
 const prefix = (text: string): KeyRange => prefixRange(bytesFromText(text));
 const key = (text: string): KeyRange => ({ key: bytesFromText(text) });

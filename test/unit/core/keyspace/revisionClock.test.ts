@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type LocalClock, RevisionClock } from '../../../../src/core/keyspace/revisionClock';
+import { type LocalClock, RevisionClock } from '#core/keyspace/revisionClock';
 
 const start = Date.UTC(2026, 0, 1, 12);
 const minute = 60_000;

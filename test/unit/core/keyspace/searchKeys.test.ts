@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, compareBytes } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import { keyPattern } from '../../../../src/core/keyspace/keyPattern';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { type SearchKeysOptions, type SearchProgress, searchKeys } from '../../../../src/core/keyspace/searchKeys';
-import { walkKeys } from '../../../../src/core/keyspace/walkKeys';
-import { MemoryReader } from '../../../support/memoryReader';
-import { seededRandom } from '../../../support/seededRandom';
+import { bytesFromText, compareBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { keyPattern } from '#core/keyspace/keyPattern';
+import { keyText } from '#core/keyspace/keyText';
+import { type SearchKeysOptions, type SearchProgress, searchKeys } from '#core/keyspace/searchKeys';
+import { walkKeys } from '#core/keyspace/walkKeys';
+import { MemoryReader } from '#test/support/memoryReader';
+import { seededRandom } from '#test/support/seededRandom';
 
 const nothing = new Uint8Array(0);
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { hasCode } from '../../../../src/core/base/errors';
-import type { CallOptions, KeyValue, RangeRequest } from '../../../../src/core/base/keyValue';
-import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
-import { searchKeys } from '../../../../src/core/keyspace/searchKeys';
-import { walkValues } from '../../../../src/core/keyspace/walkValues';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import type { CallOptions, KeyValue, RangeRequest } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { searchKeys } from '#core/keyspace/searchKeys';
+import { walkValues } from '#core/keyspace/walkValues';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const partSize = 3_000;
 

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { EtcdscopeError, hasCode } from '../../../../src/core/base/errors';
-import { Pace } from '../../../../src/core/keyspace/internal/pace';
-import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
-import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { PageSize } from '../../../../src/core/keyspace/pageSize';
-import { walkKeys } from '../../../../src/core/keyspace/walkKeys';
-import { type WalkValuesOptions, walkValues } from '../../../../src/core/keyspace/walkValues';
-import { type KeyChange, MemoryReader } from '../../../support/memoryReader';
-import { seededRandom } from '../../../support/seededRandom';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import { Pace } from '#core/keyspace/internal/pace';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { listLevel } from '#core/keyspace/listLevel';
+import { PageSize } from '#core/keyspace/pageSize';
+import { walkKeys } from '#core/keyspace/walkKeys';
+import { type WalkValuesOptions, walkValues } from '#core/keyspace/walkValues';
+import { type KeyChange, MemoryReader } from '#test/support/memoryReader';
+import { seededRandom } from '#test/support/seededRandom';
 
 async function walk(reader: KeyspaceReader, prefixes: readonly string[], options: WalkValuesOptions = {}) {
   const keys: string[] = [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { groupBy } from '../../../../src/core/base/collections';
-import { AuditLog, findUser, idOfEntry, type SoughtWrite } from '../../../../src/core/kubernetes/auditLog';
+import { groupBy } from '#core/base/collections';
+import { AuditLog, findUser, idOfEntry, type SoughtWrite } from '#core/kubernetes/auditLog';
 
 const start = Date.parse('2026-12-27T12:00:00Z');
 

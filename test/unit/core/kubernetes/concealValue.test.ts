@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { concealValue } from '../../../../src/core/kubernetes/concealValue';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { jsonLine } from '../../../../src/report/writers/dataFormats';
+import { bytesFromText } from '#core/base/bytes';
+import { concealValue } from '#core/kubernetes/concealValue';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { jsonLine } from '#report/writers/dataFormats';
 
 describe('what leaves the extension as data', () => {
   const concealed = (json: string) =>

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { corruptedAt, looksCutOff } from '../../../../src/core/kubernetes/corruptedValue';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { encodeEdit } from '../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { isJsonObject } from '../../../../src/core/kubernetes/json';
-import { describeRegistryKey, registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { renderYaml } from '../../../../src/core/kubernetes/renderValue';
-import { storedKeys } from '../../../support/kubernetesA';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { corruptedAt, looksCutOff } from '#core/kubernetes/corruptedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
+import { isJsonObject } from '#core/kubernetes/json';
+import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderYaml } from '#core/kubernetes/renderValue';
+import { storedKeys } from '#test/support/kubernetesA';
 
 describe('kubernetes: values that an API server cannot read', () => {
   const objects = storedKeys().filter(({ key }) => describeRegistryKey(key, registryPrefixes)?.name !== undefined);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { parse } from 'yaml';
-import { bytesFromText, concatBytes, emptyBytes } from '../../../../src/core/base/bytes';
-import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
-import { decodeValue, decodeValueMetadata } from '../../../../src/core/kubernetes/decodeValue';
-import { renderYaml } from '../../../../src/core/kubernetes/renderValue';
+import { bytesFromText, concatBytes, emptyBytes } from '#core/base/bytes';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodeValue, decodeValueMetadata } from '#core/kubernetes/decodeValue';
+import { renderYaml } from '#core/kubernetes/renderValue';
 
 const decode = (value: Uint8Array): DecodedValue => decodeValue(emptyBytes, value);
 const decodeText = (text: string): DecodedValue => decode(bytesFromText(text));

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { fieldHistory, leafPaths } from '../../../../src/core/kubernetes/fieldHistory';
-import { fieldEdit, fieldLines, lineOfChange } from '../../../../src/core/kubernetes/fieldLines';
-import { fieldOwners } from '../../../../src/core/kubernetes/fieldOwners';
-import { readNodes } from '../../../../src/core/kubernetes/internal/encode/readYamlText';
-import type { JsonValue } from '../../../../src/core/kubernetes/json';
-import { type FieldPath, fieldAt } from '../../../../src/core/kubernetes/json';
-import { objectState } from '../../../../src/core/kubernetes/objectState';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { renderJson, renderYaml } from '../../../../src/core/kubernetes/renderValue';
-import { valueOfNode } from '../../../../src/core/kubernetes/textNode';
-import { storedKeys, truthFiles } from '../../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { fieldHistory, leafPaths } from '#core/kubernetes/fieldHistory';
+import { fieldEdit, fieldLines, lineOfChange } from '#core/kubernetes/fieldLines';
+import { fieldOwners } from '#core/kubernetes/fieldOwners';
+import { readNodes } from '#core/kubernetes/internal/encode/readYamlText';
+import type { JsonValue } from '#core/kubernetes/json';
+import { type FieldPath, fieldAt } from '#core/kubernetes/json';
+import { objectState } from '#core/kubernetes/objectState';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { valueOfNode } from '#core/kubernetes/textNode';
+import { storedKeys, truthFiles } from '#test/support/kubernetesA';
 
 // biome-ignore lint/suspicious/noExplicitAny: JSON as the API server returned it
 type Json = any;

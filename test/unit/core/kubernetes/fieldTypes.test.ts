@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { isKubernetesObject } from '../../../../src/capabilities/values/shared/documentFormat';
-import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { hasWrongFieldType } from '../../../../src/core/kubernetes/fieldTypes';
-import { renderJson } from '../../../../src/core/kubernetes/renderValue';
-import { storedKeys } from '../../../support/kubernetesA';
+import { isKubernetesObject } from '#capabilities/values/shared/documentFormat';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { hasWrongFieldType } from '#core/kubernetes/fieldTypes';
+import { renderJson } from '#core/kubernetes/renderValue';
+import { storedKeys } from '#test/support/kubernetesA';
 
 describe('an object that is stored as JSON', () => {
   const isWrong = (object: unknown) =>

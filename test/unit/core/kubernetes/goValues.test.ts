@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { formatDuration, formatMicroTime, formatTime } from '../../../../src/core/kubernetes/internal/protobuf/goTime';
-import { canonicalQuantity } from '../../../../src/core/kubernetes/quantity';
+import { formatDuration, formatMicroTime, formatTime } from '#core/kubernetes/internal/protobuf/goTime';
+import { canonicalQuantity } from '#core/kubernetes/quantity';
 
 describe('kubernetes: values that Go writes in a form of its own', () => {
   it('writes quantities in their canonical form', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { hideCredentials, withoutUsers } from '../../../../src/core/kubernetes/hideCredentials';
-import { datastoreErrors, hostileMessages, leak, ordinaryMessages } from '../../../support/hostileMessages';
+import { hideCredentials, withoutUsers } from '#core/kubernetes/hideCredentials';
+import { datastoreErrors, hostileMessages, leak, ordinaryMessages } from '#test/support/hostileMessages';
 
 describe('hideCredentials', () => {
   const leaksIn = (texts: readonly string[]) =>

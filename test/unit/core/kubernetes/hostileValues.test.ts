@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, concatBytes, emptyBytes } from '../../../../src/core/base/bytes';
-import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
-import { decodeValue, decodeValueMetadata } from '../../../../src/core/kubernetes/decodeValue';
-import { renderHex } from '../../../../src/core/kubernetes/renderHex';
-import { renderJson, renderYaml } from '../../../../src/core/kubernetes/renderValue';
-import { storedKeys } from '../../../support/kubernetesA';
-import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
+import { bytesFromText, concatBytes, emptyBytes } from '#core/base/bytes';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodeValue, decodeValueMetadata } from '#core/kubernetes/decodeValue';
+import { renderHex } from '#core/kubernetes/renderHex';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { storedKeys } from '#test/support/kubernetesA';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
 
 const rounds = 20_000;
 

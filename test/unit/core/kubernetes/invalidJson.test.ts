@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { invalidJsonAt } from '../../../../src/core/kubernetes/corruptedValue';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { invalidJsonAt } from '#core/kubernetes/corruptedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
 
 describe('a text that is meant as JSON', () => {
   const cases: readonly (readonly [string, number | undefined])[] = [

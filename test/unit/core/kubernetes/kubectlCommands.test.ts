@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { finalizeCommand, objectCommands } from '../../../../src/core/kubernetes/kubectlCommands';
+import { bytesFromText } from '#core/base/bytes';
+import { finalizeCommand, objectCommands } from '#core/kubernetes/kubectlCommands';
 
 const deletionOf = (key: string) => objectCommands({ keys: [bytesFromText(key)], count: 1 }, 'delete');
 

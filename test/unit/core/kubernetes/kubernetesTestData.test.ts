@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import { emptyBytes } from '../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { sortedKeys } from '../../../../src/core/kubernetes/internal/render/fieldOrder';
-import { renderJson, renderYaml } from '../../../../src/core/kubernetes/renderValue';
-import { writeYaml } from '../../../../src/core/kubernetes/writeYaml';
-import { kubernetesTestData, type TestObject } from '../../../support/kubernetesTestData';
+import { emptyBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { sortedKeys } from '#core/kubernetes/internal/render/fieldOrder';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { writeYaml } from '#core/kubernetes/writeYaml';
+import { kubernetesTestData, type TestObject } from '#test/support/kubernetesTestData';
 
 /** Each with its reason. Names as in the test data, releases in brackets where only theirs differ. */
 const exceptions = new Map([

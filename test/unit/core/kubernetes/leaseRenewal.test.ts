@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { presentItems } from '../../../../src/core/base/collections';
-import { isLeaseRenewal } from '../../../../src/core/kubernetes/leaseRenewal';
+import { bytesFromText } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { isLeaseRenewal } from '#core/kubernetes/leaseRenewal';
 
 /** Returns a protobuf field with a length, for lengths below 128. */
 function field(number: number, content: Uint8Array): Uint8Array {

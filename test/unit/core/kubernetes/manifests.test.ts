@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { parseAllDocuments } from 'yaml';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { isJsonObject, type JsonObject } from '../../../../src/core/kubernetes/json';
-import { ManifestList, manifestOf } from '../../../../src/core/kubernetes/manifests';
-import { placesOf } from '../../../../src/core/kubernetes/objectKinds';
-import { storedKeys, truthFiles } from '../../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
+import { ManifestList, manifestOf } from '#core/kubernetes/manifests';
+import { placesOf } from '#core/kubernetes/objectKinds';
+import { storedKeys, truthFiles } from '#test/support/kubernetesA';
 
 interface StoredObject {
   readonly apiVersion: string;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { isEditError } from '../../../../src/core/kubernetes/editError';
-import { bytesFromNotation, type Notation, textOfBytes } from '../../../../src/core/kubernetes/notation';
-import { seededRandom } from '../../../support/seededRandom';
+import { isEditError } from '#core/kubernetes/editError';
+import { bytesFromNotation, type Notation, textOfBytes } from '#core/kubernetes/notation';
+import { seededRandom } from '#test/support/seededRandom';
 
 describe('bytes as text that can be edited', () => {
   const bytes = seededRandom(7).bytes(500);

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesFromText, equalBytes } from '../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { encodeEdit } from '../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { matchValues } from '../../../../src/core/kubernetes/internal/search/matchValues';
-import { isJsonObject, type JsonObject } from '../../../../src/core/kubernetes/json';
-import { manifestOf } from '../../../../src/core/kubernetes/manifests';
-import { objectOfKey } from '../../../../src/core/kubernetes/registryObjects';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { renderYaml } from '../../../../src/core/kubernetes/renderValue';
-import { repositoryRoot } from '../../../support/repositoryRoot';
+import { bytesFromText, equalBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
+import { matchValues } from '#core/kubernetes/internal/search/matchValues';
+import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
+import { manifestOf } from '#core/kubernetes/manifests';
+import { objectOfKey } from '#core/kubernetes/registryObjects';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderYaml } from '#core/kubernetes/renderValue';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 /** Objects that OpenShift's own Go types wrote, see the README beside them. */
 const rows = readFileSync(join(repositoryRoot, 'test/fixtures/openshift/objects.tsv'), 'utf8').trim().split('\n');

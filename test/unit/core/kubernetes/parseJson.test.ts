@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { parseJson } from '../../../../src/core/kubernetes/internal/parseJson';
+import { parseJson } from '#core/kubernetes/internal/parseJson';
 
 describe('kubernetes: parsing JSON', () => {
   it('agrees with JSON.parse where a double is exact', () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import { textFromBytes } from '../../../../src/core/base/bytes';
-import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
-import { decodeValue, decodeValueMetadata } from '../../../../src/core/kubernetes/decodeValue';
-import { isJsonObject, type JsonObject } from '../../../../src/core/kubernetes/json';
-import { describeRegistryKey, registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { renderJson, renderYaml } from '../../../../src/core/kubernetes/renderValue';
-import { type StoredKey, storedKeys, truthFiles } from '../../../support/kubernetesA';
+import { textFromBytes } from '#core/base/bytes';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodeValue, decodeValueMetadata } from '#core/kubernetes/decodeValue';
+import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
+import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { type StoredKey, storedKeys, truthFiles } from '#test/support/kubernetesA';
 
 interface ServedResource {
   readonly group: string;

@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { describeGroupedKey, describeStoredKey } from '../../../../src/core/kubernetes/registryObjects';
-import {
-  describeRegistryKey,
-  registryDirectoryName,
-  registryPrefixes,
-} from '../../../../src/core/kubernetes/registryPath';
+import { bytesFromText } from '#core/base/bytes';
+import { describeGroupedKey, describeStoredKey } from '#core/kubernetes/registryObjects';
+import { describeRegistryKey, registryDirectoryName, registryPrefixes } from '#core/kubernetes/registryPath';
 
 const describeKey = (key: string) => describeRegistryKey(bytesFromText(key), registryPrefixes);
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { renderHex } from '../../../../src/core/kubernetes/renderHex';
+import { renderHex } from '#core/kubernetes/renderHex';
 
 describe('kubernetes: hex dumps', () => {
   it('shows offset, bytes and printable ASCII, and says what it is', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findKind, findMessage, knownKinds, type MessageType } from '../../../../src/core/kubernetes/schema';
+import { findKind, findMessage, knownKinds, type MessageType } from '#core/kubernetes/schema';
 
 describe('kubernetes: the table of messages', () => {
   it('has every kind that it says, with all messages behind it', () => {

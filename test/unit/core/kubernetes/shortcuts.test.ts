@@ -1,28 +1,28 @@
 /** Each way of reading less is compared with the complete decoding. `ETCDSCOPE_MUTATIONS` makes the run longer. */
 
 import assert from 'node:assert/strict';
-import { emptyBytes } from '../../../../src/core/base/bytes';
-import { summarizeObject } from '../../../../src/core/inspection/internal/leftovers/objectFacts';
-import { decodeCreated } from '../../../../src/core/inspection/internal/whatChanged/objectChanges';
-import { decodedIn, fieldsFor } from '../../../../src/core/inspection/internal/whatChanged/writtenObject';
-import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../../src/core/kubernetes/builtInTables';
-import { corruptedAt } from '../../../../src/core/kubernetes/corruptedValue';
-import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
-import { decodePartly, decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { maxNesting } from '../../../../src/core/kubernetes/decodingProblem';
-import { FieldSelection, skippedField } from '../../../../src/core/kubernetes/fieldSelection';
-import { parseJson } from '../../../../src/core/kubernetes/internal/parseJson';
-import { fieldsThatMatch } from '../../../../src/core/kubernetes/internal/search/matchFields';
-import { matchValues } from '../../../../src/core/kubernetes/internal/search/matchValues';
-import { isJsonObject, type JsonValue } from '../../../../src/core/kubernetes/json';
-import { hasEnvelope } from '../../../../src/core/kubernetes/objectEnvelope';
-import { describeRegistryKey } from '../../../../src/core/kubernetes/registryPath';
-import { findKind, type MessageType } from '../../../../src/core/kubernetes/schema';
-import { wholeObject } from '../../../../src/core/kubernetes/shownValue';
-import { parseFieldQuery } from '../../../../src/core/kubernetes/valueQuery';
-import { writeOrigin } from '../../../../src/core/kubernetes/writeOrigin';
-import { storedKeys } from '../../../support/kubernetesA';
-import { seededRandom } from '../../../support/seededRandom';
+import { emptyBytes } from '#core/base/bytes';
+import { summarizeObject } from '#core/inspection/internal/leftovers/objectFacts';
+import { decodeCreated } from '#core/inspection/internal/whatChanged/objectChanges';
+import { decodedIn, fieldsFor } from '#core/inspection/internal/whatChanged/writtenObject';
+import { decodeForTable, findBuiltInTable, summarizeRow } from '#core/kubernetes/builtInTables';
+import { corruptedAt } from '#core/kubernetes/corruptedValue';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodePartly, decodeValue } from '#core/kubernetes/decodeValue';
+import { maxNesting } from '#core/kubernetes/decodingProblem';
+import { FieldSelection, skippedField } from '#core/kubernetes/fieldSelection';
+import { parseJson } from '#core/kubernetes/internal/parseJson';
+import { fieldsThatMatch } from '#core/kubernetes/internal/search/matchFields';
+import { matchValues } from '#core/kubernetes/internal/search/matchValues';
+import { isJsonObject, type JsonValue } from '#core/kubernetes/json';
+import { hasEnvelope } from '#core/kubernetes/objectEnvelope';
+import { describeRegistryKey } from '#core/kubernetes/registryPath';
+import { findKind, type MessageType } from '#core/kubernetes/schema';
+import { wholeObject } from '#core/kubernetes/shownValue';
+import { parseFieldQuery } from '#core/kubernetes/valueQuery';
+import { writeOrigin } from '#core/kubernetes/writeOrigin';
+import { storedKeys } from '#test/support/kubernetesA';
+import { seededRandom } from '#test/support/seededRandom';
 
 const mutations = Number(process.env.ETCDSCOPE_MUTATIONS ?? 3000);
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import type { JsonValue } from '../../../../src/core/kubernetes/json';
-import { writeJson } from '../../../../src/core/kubernetes/renderValue';
-import { writeYaml } from '../../../../src/core/kubernetes/writeYaml';
-import { seededRandom } from '../../../support/seededRandom';
+import type { JsonValue } from '#core/kubernetes/json';
+import { writeJson } from '#core/kubernetes/renderValue';
+import { writeYaml } from '#core/kubernetes/writeYaml';
+import { seededRandom } from '#test/support/seededRandom';
 
 /** Texts that some reader of YAML takes for something else, and ones that only look so. */
 const texts = [

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { assumeSetup, distributionOf } from '../../../../src/core/nodes/distributions';
-import { writeCommands, writeScript } from '../../../../src/core/nodes/nodeScript';
-import { type NodeSetup, setupPlaceholders, systems } from '../../../../src/core/nodes/nodeSetup';
-import { type NodeStep, stepsOn } from '../../../../src/core/nodes/nodeStep';
-import { chooseRevision } from '../../../../src/core/nodes/planRestore';
-import { requireCondition, waitUntil } from '../../../../src/core/nodes/scriptGuards';
-import { printSteps } from '../../../../src/report/printSteps';
-import { skip } from '../../../support/skip';
+import { assumeSetup, distributionOf } from '#core/nodes/distributions';
+import { writeCommands, writeScript } from '#core/nodes/nodeScript';
+import { type NodeSetup, setupPlaceholders, systems } from '#core/nodes/nodeSetup';
+import { type NodeStep, stepsOn } from '#core/nodes/nodeStep';
+import { chooseRevision } from '#core/nodes/planRestore';
+import { requireCondition, waitUntil } from '#core/nodes/scriptGuards';
+import { printSteps } from '#report/printSteps';
+import { skip } from '#test/support/skip';
 
 /** As when a person pastes: interactive, and without `-e`. */
 const shells = { sh: [], bash: ['--norc', '--noediting', '-i'], zsh: ['-f', '-i', '+Z'] };

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { assumeSetup } from '../../../../src/core/nodes/distributions';
-import { writeCommands, writeScript } from '../../../../src/core/nodes/nodeScript';
-import type { NodeSetup } from '../../../../src/core/nodes/nodeSetup';
-import type { NodeStep } from '../../../../src/core/nodes/nodeStep';
-import { relocateBlock } from '../../../support/relocateBlock';
-import { skip } from '../../../support/skip';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { assumeSetup } from '#core/nodes/distributions';
+import { writeCommands, writeScript } from '#core/nodes/nodeScript';
+import type { NodeSetup } from '#core/nodes/nodeSetup';
+import type { NodeStep } from '#core/nodes/nodeStep';
+import { relocateBlock } from '#test/support/relocateBlock';
+import { skip } from '#test/support/skip';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('the steps on a node whose data belongs to a different user', () => {
   let folder: string;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type FileHandle, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { BlockWriter } from '../../../../src/core/operations/saveSnapshot';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { BlockWriter } from '#core/operations/saveSnapshot';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('BlockWriter', () => {
   let folder: string;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
-import type { MemberFacts } from '../../../../src/core/health/healthFacts';
-import type { EtcdUpgradeOptions } from '../../../../src/core/operations/checkEtcdUpgrade';
-import { checkEtcdUpgrade, upgradeTargets } from '../../../../src/core/operations/checkEtcdUpgrade';
-import { refusedFlags } from '../../../../src/core/operations/etcdFlags';
-import { healthFacts, memberFacts, statusFacts, unreachable } from '../../../support/healthFacts';
+import { etcdUpgradeView } from '#capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
+import type { MemberFacts } from '#core/health/healthFacts';
+import type { EtcdUpgradeOptions } from '#core/operations/checkEtcdUpgrade';
+import { checkEtcdUpgrade, upgradeTargets } from '#core/operations/checkEtcdUpgrade';
+import { refusedFlags } from '#core/operations/etcdFlags';
+import { healthFacts, memberFacts, statusFacts, unreachable } from '#test/support/healthFacts';
 
 /** What the view shows in addition to a report. */
 const viewed = {

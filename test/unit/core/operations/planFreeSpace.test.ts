@@ -1,16 +1,9 @@
 import assert from 'node:assert/strict';
-import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
-import { conditionOfStep } from '../../../../src/core/operations/internal/stepConditions';
-import type { PlanStep } from '../../../../src/core/operations/plan';
-import { type FreeSpaceOptions, maintenancePlanOf, planFreeSpace } from '../../../../src/core/operations/planFreeSpace';
-import {
-  healthFacts,
-  memberFacts,
-  metricsFacts,
-  statusFacts,
-  takenAt,
-  unreachable,
-} from '../../../support/healthFacts';
+import type { HealthFacts, MemberFacts } from '#core/health/healthFacts';
+import { conditionOfStep } from '#core/operations/internal/stepConditions';
+import type { PlanStep } from '#core/operations/plan';
+import { type FreeSpaceOptions, maintenancePlanOf, planFreeSpace } from '#core/operations/planFreeSpace';
+import { healthFacts, memberFacts, metricsFacts, statusFacts, takenAt, unreachable } from '#test/support/healthFacts';
 
 const mebibyte = 1024 ** 2;
 

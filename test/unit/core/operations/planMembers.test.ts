@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import type { ClusterFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
-import { assumeSetup } from '../../../../src/core/nodes/distributions';
-import { launchCommand } from '../../../../src/core/nodes/internal/drivers/launchCommand';
-import { type MemberChange, votesOf } from '../../../../src/core/operations/plan';
-import { planMemberChange } from '../../../../src/core/operations/planMembers';
-import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../../support/healthFacts';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import { assumeSetup } from '#core/nodes/distributions';
+import { launchCommand } from '#core/nodes/internal/drivers/launchCommand';
+import { type MemberChange, votesOf } from '#core/operations/plan';
+import { planMemberChange } from '#core/operations/planMembers';
+import { healthFacts, memberFacts, metricsFacts, unreachable } from '#test/support/healthFacts';
 
 const peerUrls = ['https://10.0.0.9:2380'];
 const learner = (id: bigint, changes: Partial<MemberFacts> = {}) =>

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readdir, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hasCode } from '../../../../src/core/base/errors';
-import { RunJournal } from '../../../../src/core/operations/internal/runJournal';
-import { journalPath } from '../../../../src/core/operations/planJournal';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { hasCode } from '#core/base/errors';
+import { RunJournal } from '#core/operations/internal/runJournal';
+import { journalPath } from '#core/operations/planJournal';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const clusterId = 99n;
 

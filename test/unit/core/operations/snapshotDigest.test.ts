@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { concatBytes } from '../../../../src/core/base/bytes';
-import { SnapshotDigest } from '../../../../src/core/operations/saveSnapshot';
+import { concatBytes } from '#core/base/bytes';
+import { SnapshotDigest } from '#core/operations/saveSnapshot';
 
 const database = new Uint8Array(1000).map((_, at) => at);
 const digest = createHash('sha256').update(database).digest();

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import type { ClusterFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
-import { quorumOf } from '../../../../src/core/health/quorum';
-import { snapshotSources } from '../../../../src/core/operations/snapshotSources';
-import { rejectsWith } from '../../../support/etcd';
-import { memberFacts, statusFacts } from '../../../support/healthFacts';
+import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import { quorumOf } from '#core/health/quorum';
+import { snapshotSources } from '#core/operations/snapshotSources';
+import { rejectsWith } from '#test/support/etcd/index';
+import { memberFacts, statusFacts } from '#test/support/healthFacts';
 
 function cluster(members: readonly MemberFacts[]): ClusterFacts {
   const facts = { takenAt: 0, durationMilliseconds: 0, configuredEndpoints: [], memberList: { value: [] } };

@@ -1,5 +1,5 @@
-import { concatBytes } from '../../../../src/core/base/bytes';
-import { seededRandom } from '../../../support/seededRandom';
+import { concatBytes } from '#core/base/bytes';
+import { seededRandom } from '#test/support/seededRandom';
 
 /** Keys of few different bytes, so that they are equal, prefixes of each other, and end in zeros. */
 export function awkwardKeys(seed: number, count: number): Uint8Array[] {

@@ -1,11 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  chooseParts,
-  endStoreAt,
-  listLastBackupParts,
-  listParts,
-  type Moment,
-} from '../../../../src/core/snapshot/backupParts';
+import { chooseParts, endStoreAt, listLastBackupParts, listParts, type Moment } from '#core/snapshot/backupParts';
 
 describe('the parts of a store', () => {
   const ranges = [

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { RowKeysBuilder } from '../../../../src/core/snapshot/internal/keyIndex/rowKeys';
-import { countLiveRows } from '../../../../src/core/snapshot/internal/survey/liveKeys';
-import { seededRandom } from '../../../support/seededRandom';
+import { RowKeysBuilder } from '#core/snapshot/internal/keyIndex/rowKeys';
+import { countLiveRows } from '#core/snapshot/internal/survey/liveKeys';
+import { seededRandom } from '#test/support/seededRandom';
 import { awkwardKeys } from './awkwardKeys';
 
 describe('countLiveRows', () => {

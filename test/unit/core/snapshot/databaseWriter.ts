@@ -2,7 +2,7 @@
  * Writes files in bbolt's format, of any page size and with both kinds of freelist: real servers make pages of their
  * machine's size only. What it writes is checked against etcdutl in test/integration/snapshot.
  */
-import { concatBytes } from '../../../../src/core/base/bytes';
+import { concatBytes } from '#core/base/bytes';
 
 export type Content = ReadonlyMap<string, Uint8Array | Content>;
 

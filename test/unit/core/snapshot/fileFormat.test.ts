@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ErrorFactName, EtcdscopeError } from '../../../../src/core/base/errors';
-import { formatOf } from '../../../../src/core/snapshot/fileFormat';
-import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
-import { snapshotTexts } from '../../../../src/report/errors/texts/snapshotTexts';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import type { ErrorFactName, EtcdscopeError } from '#core/base/errors';
+import { formatOf } from '#core/snapshot/fileFormat';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import { snapshotTexts } from '#report/errors/texts/snapshotTexts';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 /** The beginning of a file, its format, and a part of what the user reads. */
 const files: readonly (readonly [string, string, RegExp])[] = [

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { groupKeys } from '../../../../src/core/snapshot/internal/keyIndex/groupedKeys';
-import { RowKeysBuilder } from '../../../../src/core/snapshot/internal/keyIndex/rowKeys';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { groupKeys } from '#core/snapshot/internal/keyIndex/groupedKeys';
+import { RowKeysBuilder } from '#core/snapshot/internal/keyIndex/rowKeys';
 
 describe('groupKeys', () => {
   it('keeps the names only once in memory', () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { closeSync, openSync } from 'node:fs';
-import { buildIndexPart } from '../../../../src/core/snapshot/internal/keyIndex/buildKeyIndex';
-import { follow, joinParts, sharedPart } from '../../../../src/core/snapshot/internal/keyIndex/joinParts';
-import { KeyIndex } from '../../../../src/core/snapshot/internal/keyIndex/keyIndex';
-import type { KeyIndexData, ReadPart } from '../../../../src/core/snapshot/internal/keyIndex/keyIndexData';
-import { sortShare } from '../../../../src/core/snapshot/internal/keyIndex/sortShare';
-import { seededRandom } from '../../../support/seededRandom';
-import { temporaryFile } from '../../../support/temporaryFolder';
+import { buildIndexPart } from '#core/snapshot/internal/keyIndex/buildKeyIndex';
+import { follow, joinParts, sharedPart } from '#core/snapshot/internal/keyIndex/joinParts';
+import { KeyIndex } from '#core/snapshot/internal/keyIndex/keyIndex';
+import type { KeyIndexData, ReadPart } from '#core/snapshot/internal/keyIndex/keyIndexData';
+import { sortShare } from '#core/snapshot/internal/keyIndex/sortShare';
+import { seededRandom } from '#test/support/seededRandom';
+import { temporaryFile } from '#test/support/temporaryFolder';
 import { writeDatabase } from './databaseWriter';
 import { etcdContent, randomHistory } from './storedHistory';
 

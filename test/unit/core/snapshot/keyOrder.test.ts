@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { compareBytes, concatBytes } from '../../../../src/core/base/bytes';
-import { groupKeys } from '../../../../src/core/snapshot/internal/keyIndex/groupedKeys';
-import { joinParts, sharedPart } from '../../../../src/core/snapshot/internal/keyIndex/joinParts';
-import { EntryColumns, type ReadPart } from '../../../../src/core/snapshot/internal/keyIndex/keyIndexData';
-import { Keys } from '../../../../src/core/snapshot/internal/keyIndex/keys';
-import { RowKeysBuilder } from '../../../../src/core/snapshot/internal/keyIndex/rowKeys';
-import { sortShare } from '../../../../src/core/snapshot/internal/keyIndex/sortShare';
-import { seededRandom } from '../../../support/seededRandom';
+import { compareBytes, concatBytes } from '#core/base/bytes';
+import { groupKeys } from '#core/snapshot/internal/keyIndex/groupedKeys';
+import { joinParts, sharedPart } from '#core/snapshot/internal/keyIndex/joinParts';
+import { EntryColumns, type ReadPart } from '#core/snapshot/internal/keyIndex/keyIndexData';
+import { Keys } from '#core/snapshot/internal/keyIndex/keys';
+import { RowKeysBuilder } from '#core/snapshot/internal/keyIndex/rowKeys';
+import { sortShare } from '#core/snapshot/internal/keyIndex/sortShare';
+import { seededRandom } from '#test/support/seededRandom';
 import { awkwardKeys } from './awkwardKeys';
 
 interface Row {

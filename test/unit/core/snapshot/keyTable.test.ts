@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { compareBytes, concatBytes } from '../../../../src/core/base/bytes';
-import { KeyTable } from '../../../../src/core/snapshot/internal/keyIndex/keyTable';
+import { compareBytes, concatBytes } from '#core/base/bytes';
+import { KeyTable } from '#core/snapshot/internal/keyIndex/keyTable';
 import { awkwardKeys } from './awkwardKeys';
 
 function tableOf(keys: readonly Uint8Array[]): { readonly table: KeyTable; readonly numbers: readonly number[] } {

@@ -2,7 +2,7 @@
  * Writes files in the format of etcd's write-ahead log. What it writes is what real servers write: see
  * test/integration/snapshot.
  */
-import { crc32c } from '../../../../src/core/base/checksums';
+import { crc32c } from '#core/base/checksums';
 
 /** Fields of a protobuf message: numbers, and bytes or nested messages. */
 export type Fields = Readonly<Record<number, number | Uint8Array | readonly Uint8Array[]>>;

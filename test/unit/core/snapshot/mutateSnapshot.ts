@@ -3,12 +3,12 @@
  * come of it.
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { isEtcdscopeError } from '../../../../src/core/base/errors';
-import { endOfKeyspace } from '../../../../src/core/base/keyRange';
-import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { describeSnapshot, openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
-import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
+import { bytesFromText } from '#core/base/bytes';
+import { isEtcdscopeError } from '#core/base/errors';
+import { endOfKeyspace } from '#core/base/keyRange';
+import { listLevel } from '#core/keyspace/listLevel';
+import { describeSnapshot, openSnapshot } from '#core/snapshot/openSnapshot';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
 
 export interface MutationOutcome {
   /** Files that opened without any damage to the key bucket, with some, and not at all. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { seededRandom } from '../../../support/seededRandom';
-import { temporaryFile } from '../../../support/temporaryFolder';
+import { seededRandom } from '#test/support/seededRandom';
+import { temporaryFile } from '#test/support/temporaryFolder';
 import { writeDatabase } from './databaseWriter';
 import { runMutations } from './mutateSnapshot';
 import { etcdContent, randomHistory } from './storedHistory';

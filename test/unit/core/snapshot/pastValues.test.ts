@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
-import { temporaryFile } from '../../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import { temporaryFile } from '#test/support/temporaryFolder';
 import { claimPages, writeDatabase } from './databaseWriter';
 import { etcdContent } from './storedHistory';
 

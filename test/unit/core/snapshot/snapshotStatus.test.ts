@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { mock } from 'node:test';
-import { bytesFromText, compareBytes, concatBytes } from '../../../../src/core/base/bytes';
-import { crc32c } from '../../../../src/core/base/checksums';
-import { describeSnapshot, snapshotStatus } from '../../../../src/core/snapshot/openSnapshot';
-import { seededRandom } from '../../../support/seededRandom';
-import { temporaryFile } from '../../../support/temporaryFolder';
+import { bytesFromText, compareBytes, concatBytes } from '#core/base/bytes';
+import { crc32c } from '#core/base/checksums';
+import { describeSnapshot, snapshotStatus } from '#core/snapshot/openSnapshot';
+import { seededRandom } from '#test/support/seededRandom';
+import { temporaryFile } from '#test/support/temporaryFolder';
 import { type Content, writeDatabase } from './databaseWriter';
 import { etcdContent, randomHistory, revisionKey } from './storedHistory';
 

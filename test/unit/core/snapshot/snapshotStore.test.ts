@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { compareBytes } from '../../../../src/core/base/bytes';
-import { endOfKeyspace } from '../../../../src/core/base/keyRange';
-import type { KeyValue, RangeRequest } from '../../../../src/core/base/keyValue';
-import type { SnapshotEvent } from '../../../../src/core/snapshot/internal/indexedStore';
-import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
-import type { SnapshotStore } from '../../../../src/core/snapshot/snapshotStore';
-import { rejectsWith } from '../../../support/etcd/rejectsWith';
-import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
-import { temporaryFile } from '../../../support/temporaryFolder';
+import { compareBytes } from '#core/base/bytes';
+import { endOfKeyspace } from '#core/base/keyRange';
+import type { KeyValue, RangeRequest } from '#core/base/keyValue';
+import type { SnapshotEvent } from '#core/snapshot/internal/indexedStore';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
+import { rejectsWith } from '#test/support/etcd/rejectsWith';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
+import { temporaryFile } from '#test/support/temporaryFolder';
 import { type DatabaseOptions, writeDatabase } from './databaseWriter';
 import { compacted, etcdContent, type HistoryEvent, randomHistory } from './storedHistory';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { compareBytes, concatBytes } from '../../../../src/core/base/bytes';
-import { SortingRoom, sameKeyFlag, sortKeys } from '../../../../src/core/snapshot/internal/keyIndex/sortKeys';
-import { seededRandom } from '../../../support/seededRandom';
+import { compareBytes, concatBytes } from '#core/base/bytes';
+import { SortingRoom, sameKeyFlag, sortKeys } from '#core/snapshot/internal/keyIndex/sortKeys';
+import { seededRandom } from '#test/support/seededRandom';
 import { awkwardKeys } from './awkwardKeys';
 
 /** The keys as `sortKeys` puts them in order, and as a plain sort does. */

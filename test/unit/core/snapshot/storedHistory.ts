@@ -1,6 +1,6 @@
 /** A store's history as etcd keeps it in the `key` bucket, and the same in memory to compare with. */
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import type { SeededRandom } from '../../../support/seededRandom';
+import { bytesFromText } from '#core/base/bytes';
+import type { SeededRandom } from '#test/support/seededRandom';
 import type { Content } from './databaseWriter';
 
 export interface HistoryEvent {

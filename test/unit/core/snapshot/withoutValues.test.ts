@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
-import { exportKeys } from '../../../../src/core/inspection/exportKeys';
-import type { InspectionProgress } from '../../../../src/core/inspection/inspect';
-import { measureSpace } from '../../../../src/core/inspection/measureSpace';
-import { searchValues } from '../../../../src/core/inspection/searchValues';
-import { compareKeyspaces } from '../../../../src/core/keyspace/compareKeyspaces';
-import { openWriteAheadLog } from '../../../../src/core/snapshot/openWriteAheadLog';
-import type { WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { auditEncryption } from '#core/encryption/auditEncryption';
+import { exportKeys } from '#core/inspection/exportKeys';
+import type { InspectionProgress } from '#core/inspection/inspect';
+import { measureSpace } from '#core/inspection/measureSpace';
+import { searchValues } from '#core/inspection/searchValues';
+import { compareKeyspaces } from '#core/keyspace/compareKeyspaces';
+import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { guardedPut, LogWriter } from './logWriter';
 
 /** At this revision, no file has the value of `/a`, because it was written before the log begins. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { hasCode, isEtcdscopeError } from '../../../../src/core/base/errors';
-import { openWriteAheadLog } from '../../../../src/core/snapshot/openWriteAheadLog';
-import type { WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
-import { rejectsWith } from '../../../support/etcd/rejectsWith';
-import { seededRandom } from '../../../support/seededRandom';
-import { temporaryFolder } from '../../../support/temporaryFolder';
+import { bytesFromText } from '#core/base/bytes';
+import { hasCode, isEtcdscopeError } from '#core/base/errors';
+import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
+import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import { rejectsWith } from '#test/support/etcd/rejectsWith';
+import { seededRandom } from '#test/support/seededRandom';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 import { guardedPut, LogWriter, message, put } from './logWriter';
 
 const mutations = 10_000;

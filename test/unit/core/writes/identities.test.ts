@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import type { JsonObject } from '../../../../src/core/kubernetes/json';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import type { PlannedChange } from '../../../../src/core/writes/changePlan';
-import { withIdentities } from '../../../../src/core/writes/objectIdentities';
-import { readObjectLinks } from '../../../../src/core/writes/objectLinks';
-import { plainCodec } from '../../../../src/core/writes/valueCodec';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import type { JsonObject } from '#core/kubernetes/json';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import type { PlannedChange } from '#core/writes/changePlan';
+import { withIdentities } from '#core/writes/objectIdentities';
+import { readObjectLinks } from '#core/writes/objectLinks';
+import { plainCodec } from '#core/writes/valueCodec';
 
 describe('objects that are copied into a cluster', () => {
   const [a, b] = ['a', 'b'].map(digit => `${digit.repeat(8)}-1111-4111-8111-${digit.repeat(12)}`) as [string, string];

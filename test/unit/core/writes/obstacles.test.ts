@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../src/core/base/bytes';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { encodeEdit, encodeNew } from '../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import type { JsonObject } from '../../../../src/core/kubernetes/json';
-import { objectAt } from '../../../../src/core/kubernetes/json';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { renderJson } from '../../../../src/core/kubernetes/renderValue';
-import type { AddressConflict } from '../../../../src/core/writes/addressConflicts';
-import { type Binding, type ClaimBinding, withBinding } from '../../../../src/core/writes/internal/restoration/binding';
-import { type FormerKey, planRestoration } from '../../../../src/core/writes/restoration';
-import { findRestoreObstacles } from '../../../../src/core/writes/restoreObstacles';
-import { storedKeys } from '../../../support/kubernetesA';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { keyText } from '#core/keyspace/keyText';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import type { JsonObject } from '#core/kubernetes/json';
+import { objectAt } from '#core/kubernetes/json';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderJson } from '#core/kubernetes/renderValue';
+import type { AddressConflict } from '#core/writes/addressConflicts';
+import { type Binding, type ClaimBinding, withBinding } from '#core/writes/internal/restoration/binding';
+import { type FormerKey, planRestoration } from '#core/writes/restoration';
+import { findRestoreObstacles } from '#core/writes/restoreObstacles';
+import { storedKeys } from '#test/support/kubernetesA';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const stored = new Map(storedKeys().map(({ key, value }) => [keyText(key), value]));
 const codec = {

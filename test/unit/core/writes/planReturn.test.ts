@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { keyText } from '../../../../src/core/keyspace/keyText';
-import { planReturn } from '../../../../src/core/writes/internal/restoration/planReturn';
-import { replaceUids } from '../../../../src/core/writes/internal/restoration/replaceUids';
-import { readObjectLinks } from '../../../../src/core/writes/objectLinks';
-import { storedKeys } from '../../../support/kubernetesA';
-import { MemoryReader } from '../../../support/memoryReader';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { keyText } from '#core/keyspace/keyText';
+import { planReturn } from '#core/writes/internal/restoration/planReturn';
+import { replaceUids } from '#core/writes/internal/restoration/replaceUids';
+import { readObjectLinks } from '#core/writes/objectLinks';
+import { storedKeys } from '#test/support/kubernetesA';
+import { MemoryReader } from '#test/support/memoryReader';
 
 describe('returning Kubernetes objects', () => {
   it('write volumes after their claims, because Kubernetes deletes a volume without its claim', async () => {

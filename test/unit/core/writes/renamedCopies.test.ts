@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { renamedCopies } from '../../../../src/core/writes/renamedCopies';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renamedCopies } from '#core/writes/renamedCopies';
 
 const bytes = bytesFromText;
 const state = (key: string, value = '1') => ({

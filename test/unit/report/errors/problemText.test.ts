@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { problemText } from '../../../../src/report/errors/problemText';
+import { problemText } from '#report/errors/problemText';
 
 describe('why a fact is unknown', () => {
   it('names the member that did not answer, not the time that was left for one call', () => {

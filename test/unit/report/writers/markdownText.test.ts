@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import MarkdownIt from 'markdown-it';
-import { visibleText } from '../../../../src/core/base/visibleText';
-import type { Prose } from '../../../../src/report/reportView';
-import { markdownCode, markdownTable, markdownText } from '../../../../src/report/writers/markdownText';
-import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
-import { seededRandom } from '../../../support/seededRandom';
+import { visibleText } from '#core/base/visibleText';
+import type { Prose } from '#report/reportView';
+import { markdownCode, markdownTable, markdownText } from '#report/writers/markdownText';
+import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { seededRandom } from '#test/support/seededRandom';
 
 /** As in the preview of VS Code, and stricter than GitHub, which removes some HTML. */
 const renderer = new MarkdownIt({ html: true, linkify: true });

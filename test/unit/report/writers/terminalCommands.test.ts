@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { EtcdscopeError } from '../../../../src/core/base/errors';
-import { plainSentence } from '../../../../src/report/errors/plainSentence';
-import { frontEnd } from '../../../../src/report/frontEnd';
-import { nameCommand } from '../../../../src/report/nameCommand';
-import { textOfSection } from '../../../../src/report/writers/reportText';
+import { EtcdscopeError } from '#core/base/errors';
+import { plainSentence } from '#report/errors/plainSentence';
+import { frontEnd } from '#report/frontEnd';
+import { nameCommand } from '#report/nameCommand';
+import { textOfSection } from '#report/writers/reportText';
 
 describe('advice in a terminal', () => {
   afterEach(() => {

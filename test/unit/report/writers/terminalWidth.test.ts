@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { ReportSection } from '../../../../src/report/reportView';
-import { textOfReport } from '../../../../src/report/writers/reportText';
-import { terminalWidth } from '../../../../src/report/writers/terminalWidth';
+import type { ReportSection } from '#report/reportView';
+import { textOfReport } from '#report/writers/reportText';
+import { terminalWidth } from '#report/writers/terminalWidth';
 
 function printSection(section: Omit<ReportSection, 'title'>, columns?: number): readonly string[] {
   const verdict = { level: 'information', sentence: 'Done.', detail: '' } as const;

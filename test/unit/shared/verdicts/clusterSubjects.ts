@@ -1,15 +1,15 @@
 /** Verdicts about a live cluster, from the answers of its members. */
 
-import { healthReport } from '../../../../src/capabilities/health/checks/healthReportView';
-import { quorumView } from '../../../../src/capabilities/health/members/quorumView';
-import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
-import { freeSpaceView } from '../../../../src/capabilities/maintenance/operations/freeSpaceView';
-import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
-import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
-import { quorumOf } from '../../../../src/core/health/quorum';
-import { defaultThresholds } from '../../../../src/core/health/thresholds';
-import { checkEtcdUpgrade } from '../../../../src/core/operations/checkEtcdUpgrade';
-import { planFreeSpace } from '../../../../src/core/operations/planFreeSpace';
+import { healthReport } from '#capabilities/health/checks/healthReportView';
+import { quorumView } from '#capabilities/health/members/quorumView';
+import { etcdUpgradeView } from '#capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
+import { freeSpaceView } from '#capabilities/maintenance/operations/freeSpaceView';
+import { evaluateHealth } from '#core/health/evaluateHealth';
+import type { HealthFacts, MemberFacts } from '#core/health/healthFacts';
+import { quorumOf } from '#core/health/quorum';
+import { defaultThresholds } from '#core/health/thresholds';
+import { checkEtcdUpgrade } from '#core/operations/checkEtcdUpgrade';
+import { planFreeSpace } from '#core/operations/planFreeSpace';
 import {
   denied,
   healthFacts,
@@ -18,7 +18,7 @@ import {
   takenAt,
   timeout,
   unreachable,
-} from '../../../support/healthFacts';
+} from '#test/support/healthFacts';
 import { changed, type Subject } from './subject';
 
 type Change = (facts: HealthFacts) => HealthFacts;

@@ -1,4 +1,4 @@
-import type { Level } from '../../../../src/report/verdict';
+import type { Level } from '#report/verdict';
 
 export interface Verdict {
   readonly level: Level;

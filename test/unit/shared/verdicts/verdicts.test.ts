@@ -3,9 +3,9 @@
  * that can be missing from their facts. `verdicts.md` lists what they say: `npm test -- unit --update` renews it.
  */
 import assert from 'node:assert/strict';
-import type { ReportView } from '../../../../src/report/reportView';
-import { goodIfSeen } from '../../../../src/report/verdict';
-import { assertGolden } from '../../../support/goldenFile';
+import type { ReportView } from '#report/reportView';
+import { goodIfSeen } from '#report/verdict';
+import { assertGolden } from '#test/support/goldenFile';
 import * as clusterSubjects from './clusterSubjects';
 import * as keySubjects from './keySubjects';
 import type { Subject } from './subject';

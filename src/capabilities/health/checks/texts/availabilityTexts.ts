@@ -1,18 +1,18 @@
 import * as l10n from '@vscode/l10n';
-import type { UnusableAddress } from '../../../../core/etcd/advertisedAddress';
-import type { MemberFinding } from '../../../../core/health/checkResult';
-import type { CheckMeasures, CheckOf } from '../../../../core/health/healthReport';
-import { proxyReadsText } from '../../../../report/intermediaryText';
-import { adviseOnDefragmenting, describeUnavailable } from '../../../../report/memberStateText';
-import { firstNames, nameText, numberText, numberTexts } from '../../../../report/messageText';
+import type { UnusableAddress } from '#core/etcd/advertisedAddress';
+import type { MemberFinding } from '#core/health/checkResult';
+import type { CheckMeasures, CheckOf } from '#core/health/healthReport';
+import { proxyReadsText } from '#report/intermediaryText';
+import { adviseOnDefragmenting, describeUnavailable } from '#report/memberStateText';
+import { firstNames, nameText, numberText, numberTexts } from '#report/messageText';
 import {
   forceNewClusterAdvice,
   onlyEndpointAdvice,
   ownNodesAdvice,
   quorumText,
   unusedHostAdvice,
-} from '../../../../report/quorumText';
-import { withoutPeriod } from '../../../../report/sentences';
+} from '#report/quorumText';
+import { withoutPeriod } from '#report/sentences';
 import type { CheckTexts, Cluster } from './checkText';
 import { failing, inspectMembers } from './operatorCommands';
 

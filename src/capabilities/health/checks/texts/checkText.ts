@@ -1,5 +1,5 @@
-import type { CheckStatus, MemberFinding } from '../../../../core/health/checkResult';
-import type { CheckId, CheckMeasures, CheckOf } from '../../../../core/health/healthReport';
+import type { CheckStatus, MemberFinding } from '#core/health/checkResult';
+import type { CheckId, CheckMeasures, CheckOf } from '#core/health/healthReport';
 
 /** A command that a finding offers as a button. */
 export type AdviceAction =

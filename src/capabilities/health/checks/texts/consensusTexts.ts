@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { numberText } from '../../../../report/messageText';
+import { numberText } from '#report/messageText';
 import type { CheckTexts } from './checkText';
 import { quantityText } from './measureText';
 import { slownessAdvice } from './slownessAdvice';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../../core/base/collections';
-import { isPrerelease } from '../../../../core/health/advisories';
-import { describeCorruptAlarm, describeOutvoted } from '../../../../report/memberStateText';
-import { nameText, numberText } from '../../../../report/messageText';
+import { presentItems } from '#core/base/collections';
+import { isPrerelease } from '#core/health/advisories';
+import { describeCorruptAlarm, describeOutvoted } from '#report/memberStateText';
+import { nameText, numberText } from '#report/messageText';
 import type { Advice, CheckTexts, Cluster } from './checkText';
 
 /** Returns the texts about differences between the members, and about their versions. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { isProblem } from '../../../../core/health/gradeStatus';
-import { bytesText, millisecondsText } from '../../../../report/messageText';
+import { isProblem } from '#core/health/gradeStatus';
+import { bytesText, millisecondsText } from '#report/messageText';
 import type { Advice, CheckTexts } from './checkText';
 
 /** Returns the texts about kine and its SQL database. */

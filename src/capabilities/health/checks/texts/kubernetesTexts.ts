@@ -1,18 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../../core/base/collections';
-import { usesPowerShell } from '../../../../core/base/localShell';
-import type { CheckMeasures } from '../../../../core/health/healthReport';
-import { counted, undecodableText } from '../../../../report/foundObjects';
-import {
-  andMore,
-  bytesText,
-  firstNames,
-  nameText,
-  numberText,
-  numberTexts,
-  shortened,
-} from '../../../../report/messageText';
-import { unavailableApiAdvice, unavailableApiText } from '../../../../report/unavailableApiText';
+import { presentItems } from '#core/base/collections';
+import { usesPowerShell } from '#core/base/localShell';
+import type { CheckMeasures } from '#core/health/healthReport';
+import { counted, undecodableText } from '#report/foundObjects';
+import { andMore, bytesText, firstNames, nameText, numberText, numberTexts, shortened } from '#report/messageText';
+import { unavailableApiAdvice, unavailableApiText } from '#report/unavailableApiText';
 import { undecryptableAdvice, undecryptableText } from '../../../values/undecryptable';
 import type { Advice, CheckItem, CheckTexts } from './checkText';
 import { quantityText, shareText } from './measureText';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { numberTexts } from '../../../../report/messageText';
+import { numberTexts } from '#report/messageText';
 import type { CheckTexts } from './checkText';
 import { shareText } from './measureText';
 

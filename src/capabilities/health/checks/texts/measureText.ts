@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { presentItems } from '../../../../core/base/collections';
-import type { Limit, Unit } from '../../../../core/health/checkResult';
-import { bytesText, durationText, millisecondsText, numberText, textLanguage } from '../../../../report/messageText';
-import * as quantity from '../../../../report/quantityText';
+import { presentItems } from '#core/base/collections';
+import type { Limit, Unit } from '#core/health/checkResult';
+import { bytesText, durationText, millisecondsText, numberText, textLanguage } from '#report/messageText';
+import * as quantity from '#report/quantityText';
 
 /** Returns a value with its unit, rounded for readability: `12.4 ms`, `1.9 GiB`, `37 %`. */
 export function quantityText(value: number, unit: Unit): string {

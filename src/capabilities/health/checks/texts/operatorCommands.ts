@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { MemberFinding } from '../../../../core/health/checkResult';
-import type { CheckId, CheckOf } from '../../../../core/health/healthReport';
-import { assumeSetup } from '../../../../core/nodes/distributions';
-import { writeCommands } from '../../../../core/nodes/nodeScript';
-import type { System } from '../../../../core/nodes/nodeSetup';
-import type { CertificateRole } from '../../../../core/nodes/nodeStep';
-import { patient } from '../../../../report/etcdctlCommand';
+import type { MemberFinding } from '#core/health/checkResult';
+import type { CheckId, CheckOf } from '#core/health/healthReport';
+import { assumeSetup } from '#core/nodes/distributions';
+import { writeCommands } from '#core/nodes/nodeScript';
+import type { System } from '#core/nodes/nodeSetup';
+import type { CertificateRole } from '#core/nodes/nodeStep';
+import { patient } from '#report/etcdctlCommand';
 import type { Cluster } from './checkText';
 
 /** Returns the members with a warning or a critical finding. */

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { CheckMeasures } from '../../../../core/health/healthReport';
+import type { CheckMeasures } from '#core/health/healthReport';
 import type { CheckTexts } from './checkText';
 import { quantityText } from './measureText';
 

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { millisecondsText, numberText } from '../../../../report/messageText';
+import { millisecondsText, numberText } from '#report/messageText';
 import type { CheckTexts } from './checkText';
 import { renewWithKubeadm } from './operatorCommands';
 

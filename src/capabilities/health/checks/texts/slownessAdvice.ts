@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { isProblem } from '../../../../core/health/gradeStatus';
+import { isProblem } from '#core/health/gradeStatus';
 import type { Cluster } from './checkText';
 
 /**

@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises';
-import type { FileChange } from '../../../../capabilities/source';
-import { type Disposable, toDisposable } from '../../../../core/base/disposable';
-import { hasCode } from '../../../../core/base/errors';
-import type { SnapshotStore } from '../../../../core/snapshot/snapshotStore';
+import type { FileChange } from '#capabilities/source';
+import { type Disposable, toDisposable } from '#core/base/disposable';
+import { hasCode } from '#core/base/errors';
+import type { SnapshotStore } from '#core/snapshot/snapshotStore';
 
 /** Milliseconds between two checks of an open file. Each check takes a few system calls. */
 const interval = 3000;

@@ -1,8 +1,8 @@
 import type * as vscode from 'vscode';
-import { isRecord } from '../../../../core/base/collections';
-import type { Disposable } from '../../../../core/base/disposable';
-import { Emitter } from '../../../../core/base/emitter';
-import type { ConnectionConfiguration, LogSources } from '../../../../report/connectionConfiguration';
+import { isRecord } from '#core/base/collections';
+import type { Disposable } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import type { ConnectionConfiguration, LogSources } from '#report/connectionConfiguration';
 
 /** How to decrypt values that are encrypted at rest. Only the path of a configuration is stored, never its keys. */
 export type SnapshotKeys = Pick<ConnectionConfiguration, 'encryptionConfigurationFile' | 'kmsPlugins'>;

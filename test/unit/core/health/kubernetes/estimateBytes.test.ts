@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { prefixRange } from '../../../../../src/core/base/keyRange';
-import { estimateBytes } from '../../../../../src/core/health/internal/kubernetes/estimateBytes';
-import { MemoryReader } from '../../../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import { estimateBytes } from '#core/health/internal/kubernetes/estimateBytes';
+import { MemoryReader } from '#test/support/memoryReader';
 
 async function estimateOf(sizes: readonly number[], count: number) {
   const reader = new MemoryReader();

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Deadline } from '../../../../../src/core/health/deadline';
-import { sampleKeyspace } from '../../../../../src/core/health/internal/kubernetes/keyspaceFacts';
-import { storedKeys } from '../../../../support/kubernetesA';
-import { MemoryReader } from '../../../../support/memoryReader';
+import { Deadline } from '#core/health/deadline';
+import { sampleKeyspace } from '#core/health/internal/kubernetes/keyspaceFacts';
+import { storedKeys } from '#test/support/kubernetesA';
+import { MemoryReader } from '#test/support/memoryReader';
 
 describe('the samples of a light health check', () => {
   it('take few calls, and few of them wait for each other', async () => {

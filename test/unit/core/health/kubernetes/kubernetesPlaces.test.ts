@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
-import { placesBelow } from '../../../../../src/core/health/internal/kubernetes/kubernetesPlaces';
-import { MemoryReader } from '../../../../support/memoryReader';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { placesBelow } from '#core/health/internal/kubernetes/kubernetesPlaces';
+import { MemoryReader } from '#test/support/memoryReader';
 
 describe('places below a directory', () => {
   const directory = bytesFromText('/registry/pods/');

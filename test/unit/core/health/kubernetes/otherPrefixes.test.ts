@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { otherPrefixes } from '../../../../../src/core/health/internal/kubernetes/keyspaceFacts';
-import { checkOf, healthFacts } from '../../../../support/healthFacts';
-import { MemoryReader } from '../../../../support/memoryReader';
+import { otherPrefixes } from '#core/health/internal/kubernetes/keyspaceFacts';
+import { checkOf, healthFacts } from '#test/support/healthFacts';
+import { MemoryReader } from '#test/support/memoryReader';
 
 const mebibyte = 1024 ** 2;
 

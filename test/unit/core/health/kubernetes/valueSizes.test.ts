@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
-import { EtcdscopeError } from '../../../../../src/core/base/errors';
-import { valueSizes } from '../../../../../src/core/health/internal/kubernetes/valueSizes';
-import { kubernetesFacts } from '../../../../../src/core/health/kubernetesFacts';
-import { type KeyChange, MemoryReader } from '../../../../support/memoryReader';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { valueSizes } from '#core/health/internal/kubernetes/valueSizes';
+import { kubernetesFacts } from '#core/health/kubernetesFacts';
+import { type KeyChange, MemoryReader } from '#test/support/memoryReader';
 
 const kibibyte = 1024;
 

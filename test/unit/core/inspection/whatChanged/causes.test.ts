@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
-import { trafficRiskTexts } from '../../../../../src/report/whatChangedTexts';
+import { whatChanged } from '#core/inspection/whatChanged';
+import { trafficRiskTexts } from '#report/whatChangedTexts';
 import {
   cluster,
   controller,

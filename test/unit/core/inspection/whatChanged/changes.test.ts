@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { type Timeline, whatChangedView } from '../../../../../src/capabilities/history/whatChanged/whatChangedView';
-import { differenceHistory } from '../../../../../src/core/inspection/differenceHistory';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
-import { RevisionClock } from '../../../../../src/core/keyspace/revisionClock';
-import type { AuditEntry, AuditLog } from '../../../../../src/core/kubernetes/auditLog';
-import { objectProblemText } from '../../../../../src/report/whatChangedTexts';
-import { WrittenHistory } from '../../../../support/recordedIncidents';
+import { type Timeline, whatChangedView } from '#capabilities/history/whatChanged/whatChangedView';
+import { differenceHistory } from '#core/inspection/differenceHistory';
+import { whatChanged } from '#core/inspection/whatChanged';
+import { RevisionClock } from '#core/keyspace/revisionClock';
+import type { AuditEntry, AuditLog } from '#core/kubernetes/auditLog';
+import { objectProblemText } from '#report/whatChangedTexts';
+import { WrittenHistory } from '#test/support/recordedIncidents';
 import {
   cluster,
   controller,

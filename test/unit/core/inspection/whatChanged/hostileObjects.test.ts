@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { jsonOf } from '../../../../../src/core/inspection/internal/whatChanged/writtenObject';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
-import { concealValue } from '../../../../../src/core/kubernetes/concealValue';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { leafPaths } from '../../../../../src/core/kubernetes/fieldHistory';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { jsonText } from '../../../../../src/report/writers/dataFormats';
-import { hostileMessages, leak, ordinaryMessages } from '../../../../support/hostileMessages';
-import { type AnyObject, recordedWrites } from '../../../../support/recordedIncidents';
+import { jsonOf } from '#core/inspection/internal/whatChanged/writtenObject';
+import { whatChanged } from '#core/inspection/whatChanged';
+import { concealValue } from '#core/kubernetes/concealValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { leafPaths } from '#core/kubernetes/fieldHistory';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { jsonText } from '#report/writers/dataFormats';
+import { hostileMessages, leak, ordinaryMessages } from '#test/support/hostileMessages';
+import { type AnyObject, recordedWrites } from '#test/support/recordedIncidents';
 import { cluster, pods, quiet, resetCluster, timeline, useQuietCluster, web } from './inventedIncident';
 
 describe('secrets and hostile objects of an invented incident', () => {

@@ -1,11 +1,11 @@
 /** A quiet recorded cluster on which each test stages an incident. */
 
 import assert from 'node:assert/strict';
-import { presentItems } from '../../../../../src/core/base/collections';
-import type { ChangeTimeline, TimelineOptions } from '../../../../../src/core/inspection/changeTimeline';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
-import { causeText, effectTexts, objectProblemText, roleText } from '../../../../../src/report/whatChangedTexts';
-import { type RecordedWrite, recordedWrites, WrittenHistory } from '../../../../support/recordedIncidents';
+import { presentItems } from '#core/base/collections';
+import type { ChangeTimeline, TimelineOptions } from '#core/inspection/changeTimeline';
+import { whatChanged } from '#core/inspection/whatChanged';
+import { causeText, effectTexts, objectProblemText, roleText } from '#report/whatChangedTexts';
+import { type RecordedWrite, recordedWrites, WrittenHistory } from '#test/support/recordedIncidents';
 
 export const textsOf = (timeline: ChangeTimeline) =>
   timeline.lines.map(line =>

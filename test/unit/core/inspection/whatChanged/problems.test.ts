@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { type Timeline, whatChangedView } from '../../../../../src/capabilities/history/whatChanged/whatChangedView';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
-import { causeText, objectProblemText } from '../../../../../src/report/whatChangedTexts';
+import { type Timeline, whatChangedView } from '#capabilities/history/whatChanged/whatChangedView';
+import { whatChanged } from '#core/inspection/whatChanged';
+import { causeText, objectProblemText } from '#report/whatChangedTexts';
 import {
   cluster,
   controller,

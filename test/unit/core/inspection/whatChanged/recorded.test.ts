@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { differenceHistory } from '../../../../../src/core/inspection/differenceHistory';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
-import { openSnapshot } from '../../../../../src/core/snapshot/openSnapshot';
-import { objectProblemText } from '../../../../../src/report/whatChangedTexts';
-import { jsonText } from '../../../../../src/report/writers/dataFormats';
-import { withIncident } from '../../../../support/recordedIncidents';
+import { differenceHistory } from '#core/inspection/differenceHistory';
+import { whatChanged } from '#core/inspection/whatChanged';
+import { openSnapshot } from '#core/snapshot/openSnapshot';
+import { objectProblemText } from '#report/whatChangedTexts';
+import { jsonText } from '#report/writers/dataFormats';
+import { withIncident } from '#test/support/recordedIncidents';
 import { firstOf, textsOf } from './inventedIncident';
 
 describe('the timeline of a recorded incident', () => {

@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
-import { EtcdscopeError, hasCode } from '../../../../../src/core/base/errors';
-import type { KeyValue, RangeRequest, RangeResult } from '../../../../../src/core/base/keyValue';
-import {
-  type CompareOptions,
-  type CompareProgress,
-  compareKeyspaces,
-} from '../../../../../src/core/keyspace/compareKeyspaces';
-import type { KeyspaceReader } from '../../../../../src/core/keyspace/keyspaceReader';
-import { type KeyChange, MemoryReader } from '../../../../support/memoryReader';
-import { seededRandom } from '../../../../support/seededRandom';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { EtcdscopeError, hasCode } from '#core/base/errors';
+import type { KeyValue, RangeRequest, RangeResult } from '#core/base/keyValue';
+import { type CompareOptions, type CompareProgress, compareKeyspaces } from '#core/keyspace/compareKeyspaces';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { type KeyChange, MemoryReader } from '#test/support/memoryReader';
+import { seededRandom } from '#test/support/seededRandom';
 
 /** One letter a difference, as git has them, and the key. */
 async function compare(left: KeyspaceReader, right: KeyspaceReader, options: CompareOptions = {}) {

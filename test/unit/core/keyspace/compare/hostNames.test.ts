@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { hostNamesIn } from '../../../../../src/core/keyspace/hostNames';
+import { hostNamesIn } from '#core/keyspace/hostNames';
 
 describe('the names of hosts in a value', () => {
   for (const [text, expected] of [

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, compareBytes, hexFromBytes, textFromBytes } from '../../../../../src/core/base/bytes';
-import { endOfKeyspace, type KeyRange, prefixRange } from '../../../../../src/core/base/keyRange';
-import { compareKeyspaces } from '../../../../../src/core/keyspace/compareKeyspaces';
-import { mappedKey, mappedReader, mappedSpans, reversedMapping } from '../../../../../src/core/keyspace/prefixMapping';
-import { isInRange } from '../../../../../src/core/keyspace/spans';
-import { walkValues } from '../../../../../src/core/keyspace/walkValues';
-import { MemoryReader } from '../../../../support/memoryReader';
-import { seededRandom } from '../../../../support/seededRandom';
+import { bytesFromText, compareBytes, hexFromBytes, textFromBytes } from '#core/base/bytes';
+import { endOfKeyspace, type KeyRange, prefixRange } from '#core/base/keyRange';
+import { compareKeyspaces } from '#core/keyspace/compareKeyspaces';
+import { mappedKey, mappedReader, mappedSpans, reversedMapping } from '#core/keyspace/prefixMapping';
+import { isInRange } from '#core/keyspace/spans';
+import { walkValues } from '#core/keyspace/walkValues';
+import { MemoryReader } from '#test/support/memoryReader';
+import { seededRandom } from '#test/support/seededRandom';
 
 const bytes = bytesFromText;
 const mapping = (from: string, to: string) => ({ from: bytes(from), to: bytes(to) });

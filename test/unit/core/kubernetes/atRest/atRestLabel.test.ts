@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, concatBytes } from '../../../../../src/core/base/bytes';
-import { isReadableAtRest } from '../../../../../src/core/kubernetes/atRestLabel';
-import { seededRandom } from '../../../../support/seededRandom';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
+import { seededRandom } from '#test/support/seededRandom';
 
 const random = seededRandom(7);
 const ciphertext = (length: number) => random.bytes(length);

@@ -1,5 +1,5 @@
 /** CBOR written out head by head, so that tests do not lean on the encoder that they test. */
-import { bytesFromText, concatBytes } from '../../../../../src/core/base/bytes';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
 
 export const magic = bytes(0xd9, 0xd9, 0xf7);
 

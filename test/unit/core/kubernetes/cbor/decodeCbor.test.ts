@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, concatBytes, emptyBytes } from '../../../../../src/core/base/bytes';
-import type { DecodedValue } from '../../../../../src/core/kubernetes/decodedValue';
-import { decodeValue, decodeValueMetadata } from '../../../../../src/core/kubernetes/decodeValue';
-import type { JsonValue } from '../../../../../src/core/kubernetes/json';
-import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { bytesFromText, concatBytes, emptyBytes } from '#core/base/bytes';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodeValue, decodeValueMetadata } from '#core/kubernetes/decodeValue';
+import type { JsonValue } from '#core/kubernetes/json';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
 import { base64Bytes, bytes, head, list, map, stored, string, textString } from './cborBytes';
 
 const decode = (item: Uint8Array): DecodedValue => decodeValue(emptyBytes, stored(item));

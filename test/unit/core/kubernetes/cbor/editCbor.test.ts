@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { concatBytes, emptyBytes } from '../../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { isEditError } from '../../../../../src/core/kubernetes/editError';
-import { encodeEdit } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
-import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { concatBytes, emptyBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isEditError } from '#core/kubernetes/editError';
+import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
+import { isJsonObject, type JsonObject, type JsonValue } from '#core/kubernetes/json';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
 import { base64Bytes, bytes, head, list, map, stored, string, textString } from './cborBytes';
 
 type Entry = readonly [string, Uint8Array];

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { concatBytes, emptyBytes } from '../../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import type { Problem } from '../../../../../src/core/kubernetes/decodingProblem';
-import { renderYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { concatBytes, emptyBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import type { Problem } from '#core/kubernetes/decodingProblem';
+import { renderYaml } from '#core/kubernetes/renderValue';
 import { base64Bytes, bytes, head, list, map, stored, string } from './cborBytes';
 
 /** As much as etcd takes in a request unless told otherwise. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { encodeCbor } from '../../../../../src/core/kubernetes/internal/cbor/editCbor';
-import { encodeEdit } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { isJsonObject, type JsonObject } from '../../../../../src/core/kubernetes/json';
-import { renderYaml } from '../../../../../src/core/kubernetes/renderValue';
-import { storedKeys } from '../../../../support/kubernetesA';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeCbor } from '#core/kubernetes/internal/cbor/editCbor';
+import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
+import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
+import { renderYaml } from '#core/kubernetes/renderValue';
+import { storedKeys } from '#test/support/kubernetesA';
 import { stored } from './cborBytes';
 
 describe('kubernetes: the objects of a real cluster in CBOR', function () {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { type DescribedChange, describeChange } from '../../../../../src/core/kubernetes/describeChange';
-import { isJsonObject } from '../../../../../src/core/kubernetes/json';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { storedEvents } from '../../../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { type DescribedChange, describeChange } from '#core/kubernetes/describeChange';
+import { isJsonObject } from '#core/kubernetes/json';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { storedEvents } from '#test/support/kubernetesA';
 
 const key = bytesFromText('/registry/lab.example.com/widgets/shop/first');
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { fieldAt, type JsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
-import { mergeChanges } from '../../../../../src/core/kubernetes/mergeChanges';
+import { fieldAt, type JsonObject, type JsonValue } from '#core/kubernetes/json';
+import { mergeChanges } from '#core/kubernetes/mergeChanges';
 
 const named = (...names: string[]) => names.map(name => ({ name }));
 /** Merges a field of the spec of a Pod. */

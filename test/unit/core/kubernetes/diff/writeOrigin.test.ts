@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../../src/core/base/bytes';
-import type { DecodedValue } from '../../../../../src/core/kubernetes/decodedValue';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { type WriteOrigin, writeOrigin } from '../../../../../src/core/kubernetes/writeOrigin';
-import { storedEvents } from '../../../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { type WriteOrigin, writeOrigin } from '#core/kubernetes/writeOrigin';
+import { storedEvents } from '#test/support/kubernetesA';
 
 const key = bytesFromText('/registry/lab.example.com/widgets/shop/first');
 const second = (seconds: number) => `2026-01-01T00:00:${String(seconds).padStart(2, '0')}Z`;

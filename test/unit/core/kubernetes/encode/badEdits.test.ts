@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
-import { hasCode } from '../../../../../src/core/base/errors';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { type EditProblem, isEditError } from '../../../../../src/core/kubernetes/editError';
-import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { renderYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { type EditProblem, isEditError } from '#core/kubernetes/editError';
+import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderYaml } from '#core/kubernetes/renderValue';
 
 const key = bytesFromText('/registry/deployments/shop/web');
 

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { emptyBytes } from '../../../../../src/core/base/bytes';
-import type { DecodedValue } from '../../../../../src/core/kubernetes/decodedValue';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { encodeEdit } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { writeCompactJson } from '../../../../../src/core/kubernetes/internal/encode/jsonText';
-import { isZero } from '../../../../../src/core/kubernetes/internal/protobuf/goTime';
-import { isJsonObject, type JsonObject } from '../../../../../src/core/kubernetes/json';
-import { renderYaml } from '../../../../../src/core/kubernetes/renderValue';
-import { type FieldType, findKind, type MessageType } from '../../../../../src/core/kubernetes/schema';
-import { storedKeys } from '../../../../support/kubernetesA';
-import { kubernetesTestData } from '../../../../support/kubernetesTestData';
-import { seededRandom } from '../../../../support/seededRandom';
+import { emptyBytes } from '#core/base/bytes';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
+import { writeCompactJson } from '#core/kubernetes/internal/encode/jsonText';
+import { isZero } from '#core/kubernetes/internal/protobuf/goTime';
+import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
+import { renderYaml } from '#core/kubernetes/renderValue';
+import { type FieldType, findKind, type MessageType } from '#core/kubernetes/schema';
+import { storedKeys } from '#test/support/kubernetesA';
+import { kubernetesTestData } from '#test/support/kubernetesTestData';
+import { seededRandom } from '#test/support/seededRandom';
 import { otherValue, type ScalarPlace, scalarPlaces, withoutValue, withValue } from './scalarPlaces';
 import { assertOnlyFieldDiffers, envelope, withUnknownFields } from './wireTree';
 

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, concatBytes, emptyBytes, indexOfBytes } from '../../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { readSpans } from '../../../../../src/core/kubernetes/internal/encode/byteWriter';
-import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import type { JsonObject, JsonValue } from '../../../../../src/core/kubernetes/json';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { renderYaml } from '../../../../../src/core/kubernetes/renderValue';
-import { writeYaml } from '../../../../../src/core/kubernetes/writeYaml';
-import { storedKeys } from '../../../../support/kubernetesA';
-import { type SeededRandom, seededRandom } from '../../../../support/seededRandom';
+import { bytesFromText, concatBytes, emptyBytes, indexOfBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { readSpans } from '#core/kubernetes/internal/encode/byteWriter';
+import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import type { JsonObject, JsonValue } from '#core/kubernetes/json';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderYaml } from '#core/kubernetes/renderValue';
+import { writeYaml } from '#core/kubernetes/writeYaml';
+import { storedKeys } from '#test/support/kubernetesA';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
 import { envelope, field, varintField } from './wireTree';
 
 describe('kubernetes encode: objects edited', () => {

@@ -1,8 +1,8 @@
 /** Where an object has plain values, found along the schema, and the field numbers that lead to each on the wire. */
 
-import { fieldsByName } from '../../../../../src/core/kubernetes/internal/encode/readObject';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
-import type { FieldType, MessageType } from '../../../../../src/core/kubernetes/schema';
+import { fieldsByName } from '#core/kubernetes/internal/encode/readObject';
+import { isJsonObject, type JsonObject, type JsonValue } from '#core/kubernetes/json';
+import type { FieldType, MessageType } from '#core/kubernetes/schema';
 
 export interface ScalarPlace {
   readonly field: FieldType;

@@ -1,13 +1,9 @@
 import assert from 'node:assert/strict';
-import { matchElements } from '../../../../../src/core/kubernetes/internal/encode/matchElements';
-import { readPlainScalar } from '../../../../../src/core/kubernetes/internal/encode/plainScalar';
-import {
-  canonicalDuration,
-  canonicalMicroTime,
-  canonicalTime,
-} from '../../../../../src/core/kubernetes/internal/encode/readTime';
-import { nearestName } from '../../../../../src/core/kubernetes/nearestName';
-import { parseDuration } from '../../../../../src/core/kubernetes/parseDuration';
+import { matchElements } from '#core/kubernetes/internal/encode/matchElements';
+import { readPlainScalar } from '#core/kubernetes/internal/encode/plainScalar';
+import { canonicalDuration, canonicalMicroTime, canonicalTime } from '#core/kubernetes/internal/encode/readTime';
+import { nearestName } from '#core/kubernetes/nearestName';
+import { parseDuration } from '#core/kubernetes/parseDuration';
 
 describe('kubernetes encode: plain scalars', () => {
   it('mean what they mean to kubectl', () => {

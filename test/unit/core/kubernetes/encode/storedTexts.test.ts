@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, emptyBytes, textFromBytes } from '../../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { isEditError } from '../../../../../src/core/kubernetes/editError';
-import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { bytesFromText, emptyBytes, textFromBytes } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isEditError } from '#core/kubernetes/editError';
+import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
 
 describe('kubernetes encode: objects stored as text', () => {
   const widget =

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { emptyBytes, textFromBytes } from '../../../../../src/core/base/bytes';
-import type { DecodedValue } from '../../../../../src/core/kubernetes/decodedValue';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { encodeMessage } from '../../../../../src/core/kubernetes/internal/encode/encodeMessage';
-import type { JsonObject } from '../../../../../src/core/kubernetes/json';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
-import { findKind } from '../../../../../src/core/kubernetes/schema';
-import { writeYaml } from '../../../../../src/core/kubernetes/writeYaml';
-import { storedKeys } from '../../../../support/kubernetesA';
-import { kubernetesTestData } from '../../../../support/kubernetesTestData';
+import { emptyBytes, textFromBytes } from '#core/base/bytes';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { encodeMessage } from '#core/kubernetes/internal/encode/encodeMessage';
+import type { JsonObject } from '#core/kubernetes/json';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { findKind } from '#core/kubernetes/schema';
+import { writeYaml } from '#core/kubernetes/writeYaml';
+import { storedKeys } from '#test/support/kubernetesA';
+import { kubernetesTestData } from '#test/support/kubernetesTestData';
 
 /** What a text cannot say, by key. */
 const differences = new Map([

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
-import { bytesFromText, concatBytes } from '../../../../../src/core/base/bytes';
-import { readSpans, type WireSpan } from '../../../../../src/core/kubernetes/internal/encode/byteWriter';
-import type { MessageType } from '../../../../../src/core/kubernetes/schema';
-import type { SeededRandom } from '../../../../support/seededRandom';
+import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { readSpans, type WireSpan } from '#core/kubernetes/internal/encode/byteWriter';
+import type { MessageType } from '#core/kubernetes/schema';
+import type { SeededRandom } from '#test/support/seededRandom';
 
 /** A field of wire type 2. */
 export function field(number: number, content: string | Uint8Array): Uint8Array {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { describeChange } from '../../../../../src/core/kubernetes/describeChange';
-import { textOfContent } from '../../../../../src/core/kubernetes/internal/layers/valueText';
-import { renderEntry } from '../../../../../src/core/kubernetes/internal/render/renderEntry';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { decodeContent } from '../../../../../src/core/kubernetes/unpackValue';
+import { bytesFromText } from '#core/base/bytes';
+import { describeChange } from '#core/kubernetes/describeChange';
+import { textOfContent } from '#core/kubernetes/internal/layers/valueText';
+import { renderEntry } from '#core/kubernetes/internal/render/renderEntry';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeContent } from '#core/kubernetes/unpackValue';
 
 const key = bytesFromText('/app/flags');
 const packed = (text: string) => bytesFromText(gzipSync(text).toString('base64'));

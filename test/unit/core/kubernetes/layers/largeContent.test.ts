@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { decodeContentInThread, renderInThread } from '../../../../../src/core/kubernetes/textThread';
-import { decodeContent } from '../../../../../src/core/kubernetes/unpackValue';
+import { bytesFromText } from '#core/base/bytes';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeContentInThread, renderInThread } from '#core/kubernetes/textThread';
+import { decodeContent } from '#core/kubernetes/unpackValue';
 
 const key = bytesFromText('/app/large');
 

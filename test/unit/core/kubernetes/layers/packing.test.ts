@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
-import type { LayerKind } from '../../../../../src/core/kubernetes/decodedValue';
-import { LayerTooLargeError } from '../../../../../src/core/kubernetes/internal/layers/layer';
-import { snappy, snappyFrames } from '../../../../../src/core/kubernetes/internal/layers/snappy';
-import { packWithPackage, unpackFrame, zstandard } from '../../../../../src/core/kubernetes/internal/layers/zstandard';
-import { packLike, unpackValue } from '../../../../../src/core/kubernetes/unpackValue';
-import { type SeededRandom, seededRandom } from '../../../../support/seededRandom';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import type { LayerKind } from '#core/kubernetes/decodedValue';
+import { LayerTooLargeError } from '#core/kubernetes/internal/layers/layer';
+import { snappy, snappyFrames } from '#core/kubernetes/internal/layers/snappy';
+import { packWithPackage, unpackFrame, zstandard } from '#core/kubernetes/internal/layers/zstandard';
+import { packLike, unpackValue } from '#core/kubernetes/unpackValue';
+import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
 
 const values = 10_000;
 const none = new Uint8Array(0);

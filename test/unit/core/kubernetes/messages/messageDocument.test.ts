@@ -3,27 +3,18 @@ import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { bytesFromText, emptyBytes } from '../../../../../src/core/base/bytes';
-import { hasCode } from '../../../../../src/core/base/errors';
-import { describeChange } from '../../../../../src/core/kubernetes/describeChange';
-import { isEditError } from '../../../../../src/core/kubernetes/editError';
-import { readSchemaFile } from '../../../../../src/core/kubernetes/internal/messages/readSchemaFile';
-import {
-  encodeMessageText,
-  hasShortText,
-  readableChange,
-  textOfMessage,
-} from '../../../../../src/core/kubernetes/messageDocument';
-import { type MessageType, matchesPrefix } from '../../../../../src/core/kubernetes/messageType';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import {
-  encodeMessageTextInThread,
-  readSchemaFileInThread,
-  textOfMessageInThread,
-} from '../../../../../src/core/kubernetes/textThread';
-import { repositoryRoot } from '../../../../support/repositoryRoot';
-import { seededRandom } from '../../../../support/seededRandom';
-import { temporaryFolder } from '../../../../support/temporaryFolder';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
+import { describeChange } from '#core/kubernetes/describeChange';
+import { isEditError } from '#core/kubernetes/editError';
+import { readSchemaFile } from '#core/kubernetes/internal/messages/readSchemaFile';
+import { encodeMessageText, hasShortText, readableChange, textOfMessage } from '#core/kubernetes/messageDocument';
+import { type MessageType, matchesPrefix } from '#core/kubernetes/messageType';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { encodeMessageTextInThread, readSchemaFileInThread, textOfMessageInThread } from '#core/kubernetes/textThread';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+import { seededRandom } from '#test/support/seededRandom';
+import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const fixtures = join(repositoryRoot, 'test/fixtures/protobuf');
 const order = new Uint8Array(readFileSync(join(fixtures, 'order.bin')));

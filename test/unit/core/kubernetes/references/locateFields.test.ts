@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { locateFields } from '../../../../../src/core/kubernetes/internal/references/findReferences';
-import { type Reference, referencesOf } from '../../../../../src/core/kubernetes/references';
-import { maxLocated, placeAt, referencesAt } from '../../../../../src/core/kubernetes/referencesInText';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
-import { storedKeys } from '../../../../support/kubernetesA';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { locateFields } from '#core/kubernetes/internal/references/findReferences';
+import { type Reference, referencesOf } from '#core/kubernetes/references';
+import { maxLocated, placeAt, referencesAt } from '#core/kubernetes/referencesInText';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { storedKeys } from '#test/support/kubernetesA';
 
 const pod = `apiVersion: v1
 kind: Pod

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { isJsonObject } from '../../../../../src/core/kubernetes/json';
-import { isKnownKind, kindOfResource, placesOf, pluralOf } from '../../../../../src/core/kubernetes/objectKinds';
-import { describeRegistryKey, registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { knownKinds } from '../../../../../src/core/kubernetes/schema';
-import { storedKeys } from '../../../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isJsonObject } from '#core/kubernetes/json';
+import { isKnownKind, kindOfResource, placesOf, pluralOf } from '#core/kubernetes/objectKinds';
+import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
+import { knownKinds } from '#core/kubernetes/schema';
+import { storedKeys } from '#test/support/kubernetesA';
 
 /**
  * Kinds that are served and never stored: answers, requests, parts of others; and what has no key under its own name.

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import type { JsonValue } from '../../../../../src/core/kubernetes/json';
-import { pathText } from '../../../../../src/core/kubernetes/json';
-import { type Reference, referencesOf } from '../../../../../src/core/kubernetes/references';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { storedKeys } from '../../../../support/kubernetesA';
+import { bytesFromText } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import type { JsonValue } from '#core/kubernetes/json';
+import { pathText } from '#core/kubernetes/json';
+import { type Reference, referencesOf } from '#core/kubernetes/references';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { storedKeys } from '#test/support/kubernetesA';
 
 const text = (key: Uint8Array) => Buffer.from(key).toString();
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { rootCertificates } from 'node:tls';
-import { findBrokenText } from '../../../../../src/core/kubernetes/findBrokenText';
+import { findBrokenText } from '#core/kubernetes/findBrokenText';
 
 const yaml = 'a: 1\nb:\n  - x\n  - y: z\n';
 const toml = 'title = "shop"\n[server]\nport = 80\n';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guessLanguage } from '../../../../../src/core/kubernetes/guessLanguage';
+import { guessLanguage } from '#core/kubernetes/guessLanguage';
 
 describe('guessLanguage', () => {
   it('recognizes configuration by its text', () => {

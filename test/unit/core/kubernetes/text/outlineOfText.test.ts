@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { isJsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
-import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
-import {
-  findEntry,
-  maxEntries,
-  type OutlineEntry,
-  outlineOfText,
-} from '../../../../../src/core/kubernetes/textOutline';
-import { storedKeys } from '../../../../support/kubernetesA';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isJsonObject, type JsonValue } from '#core/kubernetes/json';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { findEntry, maxEntries, type OutlineEntry, outlineOfText } from '#core/kubernetes/textOutline';
+import { storedKeys } from '#test/support/kubernetesA';
 
 /** Names, nested as in the outline. */
 type Names = readonly (string | readonly [string, Names])[];

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { isEditError } from '../../../../../src/core/kubernetes/editError';
-import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
-import { findReferences } from '../../../../../src/core/kubernetes/internal/references/findReferences';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { bytesFromText } from '#core/base/bytes';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isEditError } from '#core/kubernetes/editError';
+import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { findReferences } from '#core/kubernetes/internal/references/findReferences';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
 import {
   encodeEditInThread,
   encodeNewInThread,
   findReferencesInThread,
   renderInThread,
-} from '../../../../../src/core/kubernetes/textThread';
+} from '#core/kubernetes/textThread';
 
 const key = bytesFromText('/registry/pods/shop/web');
 const labels = Array.from({ length: 5000 }, (_, index) => `    label-${index}: "${index}"\n`).join('');

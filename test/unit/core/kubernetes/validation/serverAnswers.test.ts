@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
-import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { validateObject } from '../../../../../src/core/kubernetes/internal/validation/validateObject';
-import { isJsonObject, type JsonObject, objectAt } from '../../../../../src/core/kubernetes/json';
-import type { Refusal } from '../../../../../src/core/kubernetes/refusal';
-import { refusalText } from '../../../../../src/report/refusalText';
-import { storedKeys } from '../../../../support/kubernetesA';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { validateObject } from '#core/kubernetes/internal/validation/validateObject';
+import { isJsonObject, type JsonObject, objectAt } from '#core/kubernetes/json';
+import type { Refusal } from '#core/kubernetes/refusal';
+import { refusalText } from '#report/refusalText';
+import { storedKeys } from '#test/support/kubernetesA';
 import {
   type AnsweredEdit,
   answeredEdits,
   answeredObjects,
   edited,
   smallestObjects,
-} from '../../../../support/serverAnswers';
+} from '#test/support/serverAnswers';
 
 /** Longer than any test, so that a busy machine changes no result. */
 const noLimit = 3_600_000;

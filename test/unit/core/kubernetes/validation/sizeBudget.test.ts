@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { validateObject } from '../../../../../src/core/kubernetes/internal/validation/validateObject';
+import { validateObject } from '#core/kubernetes/internal/validation/validateObject';
 
 /** Returns what becomes of a rule about a text of 2,500 characters. */
 async function outcomeOf(rule: string): Promise<string> {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { fieldsByName } from '../../../../../src/core/kubernetes/internal/encode/readObject';
-import { fieldFacts, ruleTables, tableName } from '../../../../../src/core/kubernetes/internal/validation/messageRules';
-import { validateObject } from '../../../../../src/core/kubernetes/internal/validation/validateObject';
-import type { JsonObject, JsonValue } from '../../../../../src/core/kubernetes/json';
-import { pathText } from '../../../../../src/core/kubernetes/json';
-import type { Validation } from '../../../../../src/core/kubernetes/refusal';
-import { findKind, findMessage, knownKinds, type MessageType } from '../../../../../src/core/kubernetes/schema';
-import { validateInThread } from '../../../../../src/core/kubernetes/textThread';
-import { answeredObjects, edited } from '../../../../support/serverAnswers';
+import { fieldsByName } from '#core/kubernetes/internal/encode/readObject';
+import { fieldFacts, ruleTables, tableName } from '#core/kubernetes/internal/validation/messageRules';
+import { validateObject } from '#core/kubernetes/internal/validation/validateObject';
+import type { JsonObject, JsonValue } from '#core/kubernetes/json';
+import { pathText } from '#core/kubernetes/json';
+import type { Validation } from '#core/kubernetes/refusal';
+import { findKind, findMessage, knownKinds, type MessageType } from '#core/kubernetes/schema';
+import { validateInThread } from '#core/kubernetes/textThread';
+import { answeredObjects, edited } from '#test/support/serverAnswers';
 
 const noLimit = 3_600_000;
 

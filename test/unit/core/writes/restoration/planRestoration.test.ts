@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { keyText } from '../../../../../src/core/keyspace/keyText';
-import { type FormerKey, planRestoration } from '../../../../../src/core/writes/restoration';
-import { plainCodec } from '../../../../../src/core/writes/valueCodec';
-import { MemoryReader } from '../../../../support/memoryReader';
+import { bytesFromText } from '#core/base/bytes';
+import { keyText } from '#core/keyspace/keyText';
+import { type FormerKey, planRestoration } from '#core/writes/restoration';
+import { plainCodec } from '#core/writes/valueCodec';
+import { MemoryReader } from '#test/support/memoryReader';
 
 /** A stored object, as an API server with `--storage-media-type=application/json` writes it. */
 function put(reader: MemoryReader, path: string, metadata: object = {}, fields: object = {}): bigint {
