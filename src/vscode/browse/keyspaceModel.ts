@@ -14,6 +14,7 @@ import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { NamespaceLayout } from './byNamespace/namespaceLayout';
 import { ChangeFollower, recountPath } from './changeFollower';
 import { ConnectionTree, setCount } from './connectionTree';
+import { otherRows } from './otherRows';
 import {
   type ConnectionNode,
   type DeletedNode,
@@ -170,7 +171,6 @@ export class KeyspaceModel implements Disposable {
         }
       }
     }
-    const { otherRows } = await import('./otherRows');
     return otherRows({
       parent,
       error,

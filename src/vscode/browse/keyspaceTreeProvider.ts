@@ -9,6 +9,7 @@ import { connectionItem } from './connectionItem';
 import type { ExpandedRows } from './expandedRows';
 import type { KeyspaceModel } from './keyspaceModel';
 import { LevelRequests } from './levelRequests';
+import { rowsOfScope } from './otherRows';
 import type { PlainKeyspaces } from './plainKeyspaces';
 import type { RowDecorations } from './rowDecorations';
 import { type GroupNode, isParentNode, type TreeNode } from './treeNode';
@@ -121,7 +122,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     }
     if (node.kind === 'group') {
       if (node.scope) {
-        return (await load()).rowsOfScope(node.scope, this.services.log);
+        return rowsOfScope(node.scope, this.services.log);
       }
       return this.model.roots().filter(row => this.getParent(row) === node);
     }

@@ -54,7 +54,7 @@ const drawingTime = 200;
 async function preloadFirstRows(): Promise<void> {
   await sleep(drawingTime);
   await import('../shared/connections/openClusterConnection');
-  await Promise.all([import('./levelPages'), import('./rows')]);
+  await import('./rows');
 }
 
 const maxRevealAttempts = 4;

@@ -8,7 +8,6 @@ export { keyItem, keyTooltip, prefixItem, sortedByLabel } from './levelItem';
 export { keepTreesCurrent } from './live/keepTreesCurrent';
 export { locateRow, notFoundText } from './locateRow';
 export { conditionItem, extraItem, groupItem, problemItem } from './otherItems';
-export { rowsOfScope } from './otherRows';
 export { RowDecorations } from './rowDecorations';
 export { findRowTraits } from './rowTraits';
 export { snapshotItem } from './snapshotItem';

@@ -4,19 +4,18 @@ import type { Disposable } from '#core/base/disposable';
 import { commands } from '#manifest/commands';
 import { keyScheme } from '#manifest/ids';
 import { numberText } from '#report/messageText';
-import { onFirstUse, registerCommand } from '../shared/commandRegistry';
+import { registerCommand } from '../shared/commandRegistry';
 import { registerReport, registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
 import { isConnectionTarget } from '../shared/targets/keyTarget';
+import { announceLongReplays } from './longReplays';
 
 const load = () => import('.');
 
 /** Registers History, the keyspace at an earlier revision, and why an object is unhealthy. */
 export function register(services: Services): Disposable {
-  const replays = onFirstUse(async () => (await import('./longReplays')).announceLongReplays(services));
-  void replays.get();
   return vscode.Disposable.from(
-    replays,
+    announceLongReplays(services),
     registerCommand(services, commands.showHistory, async target => (await load()).showHistory(target)),
     registerTabs(services, 'revisions', async () => new (await load()).KeyHistories(services), {
       showKeyHistory: (histories, target) => histories.show(target),

@@ -1,7 +1,8 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '#core/base/disposable';
-import { onFirstUse, registerCommands } from '../shared/commandRegistry';
+import { registerCommands } from '../shared/commandRegistry';
 import type { Services } from '../shared/services';
+import { followUnfinishedChanges } from './unfinishedChanges';
 
 const load = () => import('.');
 
@@ -27,10 +28,8 @@ const keyCommands = [
 
 /** Registers the commands that open, create, rename and delete keys, and those for leases and locks. */
 export function register(services: Services): Disposable {
-  const unfinished = onFirstUse(async () => (await import('./unfinishedChanges')).followUnfinishedChanges(services));
-  void unfinished.get();
   return vscode.Disposable.from(
-    unfinished,
+    followUnfinishedChanges(services),
     registerCommands(services, keyCommands, async (name, target, options) =>
       (await load())[name](services, target, options),
     ),

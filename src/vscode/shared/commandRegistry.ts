@@ -4,6 +4,7 @@ import { type Disposable, DisposableStore } from '#core/base/disposable';
 import { hasCode } from '#core/base/errors';
 import { type CommandId, type CommandName, commands } from '#manifest/commands';
 import { type ContextKey, extensionId } from '#manifest/ids';
+import { errorSentence } from '#report/errors/errorSentences';
 import { offerCommands, showErrorMessage, showWarningMessage } from './dialogs/dialogs';
 import { withoutLinks } from './dialogs/inertText';
 import type { Services } from './services';
@@ -25,7 +26,7 @@ export function registerCommand(
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
         services.log.error(id, error);
-        await showError(services, error);
+        showError(services, error);
       }
       return undefined;
     }
@@ -102,9 +103,8 @@ export function setContext(key: ContextKey, value: boolean | readonly string[]):
   return vscode.commands.executeCommand('setContext', key, value);
 }
 
-/** Shows an error as one sentence, with a button that opens the log. Resolves as soon as the message is shown. */
-export async function showError(services: Pick<Services, 'connections'>, error: unknown): Promise<void> {
-  const { errorSentence } = await import('#report/errors/errorSentences');
+/** Shows an error as one sentence, with a button that opens the log. Does not wait for the user. */
+export function showError(services: Pick<Services, 'connections'>, error: unknown): void {
   // Its message is one of ours, or of VS Code.
   const sentence =
     error instanceof vscode.FileSystemError

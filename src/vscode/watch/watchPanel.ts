@@ -407,7 +407,7 @@ export class WatchPanel implements Disposable {
         return;
       }
       this.services.log.error(what, error);
-      void showError(this.services, error);
+      showError(this.services, error);
     });
   }
 

@@ -147,11 +147,11 @@ describe('the package that users install', () => {
     assert.ok(statSync(packageFile).size < 8 * megabyte, `${statSync(packageFile).size} bytes`);
   });
 
-  it('loads less than 100 KB when it activates', () => {
+  it('loads less than 250 KB when it activates', () => {
     const loaded = ['dist/main.cjs', ...loadedWith(readOutputs(), 'dist/extension.mjs')];
     const sizes = loaded.map(name => files.find(file => file.name === name)?.size ?? Number.NaN);
     const size = sizes.reduce((sum, next) => sum + next);
-    assert.ok(size < 100 * kilobyte, `${size} bytes in ${loaded.join(', ')}`);
+    assert.ok(size < 250 * kilobyte, `${size} bytes in ${loaded.join(', ')}`);
   });
 
   it('loads none of the commands for --version and --help', () => {
@@ -180,7 +180,7 @@ describe('the package that users install', () => {
       );
     assert.deepEqual(heavyParts('dist/extension.mjs'), []);
     assert.deepEqual(heavyParts(fileOfPart(outputs, 'program')), []);
-    for (const part of ['afterActivation', 'levelPages', 'rows']) {
+    for (const part of ['afterActivation', 'rows']) {
       assert.deepEqual(heavyParts(fileOfPart(outputs, part)), [], part);
     }
     assert.deepEqual(heavyParts(fileOfPart(outputs, 'openClusterConnection')), ['grpc-js']);

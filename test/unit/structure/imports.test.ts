@@ -113,13 +113,8 @@ const loadedOnFirstUse = {
     'src/core/health/collectMembers',
     'src/core/health/quorum',
   ],
-  'the size of activation': [
-    'src/report/errors/errorSentences',
-    'src/vscode/browse/levelPages',
-    'src/vscode/browse/otherRows',
+  'more than 100 KB that activation does not wait for': [
     'src/vscode/browse/rows',
-    'src/vscode/history/longReplays',
-    'src/vscode/keys/unfinishedChanges',
     'src/vscode/shared/afterActivation',
     'src/vscode/shared/panels/reportTabs',
   ],

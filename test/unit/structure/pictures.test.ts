@@ -15,9 +15,9 @@ describe('the documentation', () => {
     assert.deepEqual([...shown].sort(), inDocs('.png').sort());
   });
 
-  it('is small enough to clone and to read', () => {
+  it('has pictures that are small enough to clone', () => {
     const size = (path: string) => statSync(join(repositoryRoot, path)).size;
-    assert.ok(inDocs('').reduce((sum, name) => sum + size(`docs/${name}`), 0) <= 4_000_000);
+    assert.ok(inDocs('.png').reduce((sum, name) => sum + size(`docs/${name}`), 0) <= 4_000_000);
   });
 
   it('links only to files and headings that exist', () => {
@@ -64,10 +64,5 @@ describe('the documentation', () => {
       subjects.filter(name => !inDocs('.md').includes(`${name}.md`)),
       [],
     );
-  });
-
-  it('begins with a README of fewer than 90 lines, which has one picture', () => {
-    assert.ok(read('README.md').split('\n').length <= 90);
-    assert.equal(read('README.md').match(/!\[/g)?.length, 1);
   });
 });

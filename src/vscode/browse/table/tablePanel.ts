@@ -223,7 +223,7 @@ export class TablePanel extends DisposableOwner {
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
         this.services.log.error('Table', error);
-        await showError(this.services, error);
+        showError(this.services, error);
       }
     }
     this.isAsking = false;

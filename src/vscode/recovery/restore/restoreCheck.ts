@@ -70,7 +70,7 @@ export async function followRestoration(
     }
   } catch (error) {
     if (!end?.aborted && !signal?.aborted) {
-      void showError(services, error);
+      showError(services, error);
     }
   } finally {
     disposables.dispose();

@@ -71,7 +71,7 @@ async function offerToFinish(services: Services, keys: readonly Uint8Array[], fi
       if (!isOutage(error)) {
         throw error;
       }
-      void showError(services, error);
+      showError(services, error);
     }
   }
 }

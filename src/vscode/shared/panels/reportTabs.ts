@@ -343,7 +343,7 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
         this.services.log.error(`${this.panel}: ${button.id}`, error);
-        await showError(this.services, error);
+        showError(this.services, error);
       }
     } finally {
       entry.isActing = false;

@@ -64,7 +64,7 @@ export function showUsers(services: Services): Disposable {
             // The error is shown here, because VS Code would only say that there are no references.
             if (!hasCode(error, 'cancelled')) {
               services.log.error('Searching for references', error);
-              void showError(services, error);
+              showError(services, error);
             }
             return undefined;
           }

@@ -52,7 +52,7 @@ export async function explainUnfinishedDeletion(services: Services, object: Save
   } catch (error) {
     if (!hasCode(error, 'cancelled')) {
       services.log.error('Finishing a deletion', error);
-      void showError(services, errorAbout(error, { connectionId, key }));
+      showError(services, errorAbout(error, { connectionId, key }));
     }
   }
 }
