@@ -55,7 +55,13 @@ export async function serveMcp(
       });
       return server;
     },
-    { onerror: error => /exceeded maximum size/.test(error.message) && broken.abort() },
+    {
+      onerror: error => {
+        if (/exceeded maximum size/.test(error.message)) {
+          broken.abort();
+        }
+      },
+    },
   );
   await Promise.race([
     once(process.stdin, 'end'),

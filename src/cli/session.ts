@@ -56,7 +56,11 @@ export class Session {
    * If the reader of the output exits, the command stops, unless it is changing a cluster: that would leave the change
    * half done.
    */
-  readonly terminal = new Terminal(() => this.isChanging || this.controller.abort());
+  readonly terminal = new Terminal(() => {
+    if (!this.isChanging) {
+      this.controller.abort();
+    }
+  });
   /** For ssh. It asks its own questions in the terminal. */
   readonly programs = {
     sudo: {

@@ -35,23 +35,24 @@ export async function hostNotes(
   const added = new Set<string>();
   for (const { key, before, value } of changes.slice(0, maxRead)) {
     await yieldIfDue();
-    if (registryOfKey(key, etcdPrefixes) === undefined && !isSecretByName(key, etcdPrefixes)) {
-      const texts = [
-        await readText(key, before?.value, typeOf(key), etcdPrefixes),
-        await readText(key, value, typeOf(key), etcdPrefixes),
-      ];
-      if (texts[1] === undefined) {
-        unread.push(key);
-      }
-      const [former, next] = texts.map((text = '') =>
-        hostNamesIn(withoutCredentials(text), { urlsOnly: namesSecret(text) }),
-      );
-      const removed = former?.filter(name => !next?.includes(name)) ?? [];
-      for (const [index, name] of (next ?? []).filter(each => !former?.includes(each)).entries()) {
-        const instead = removed[index];
-        (instead === undefined ? added : replaced).add(
-          instead === undefined ? shortened(name) : `${shortened(instead)} → ${shortened(name)}`,
-        );
+    if (registryOfKey(key, etcdPrefixes) !== undefined || isSecretByName(key, etcdPrefixes)) {
+      continue;
+    }
+    const formerText = await readText(key, before?.value, typeOf(key), etcdPrefixes);
+    const nextText = await readText(key, value, typeOf(key), etcdPrefixes);
+    if (nextText === undefined) {
+      unread.push(key);
+    }
+    const formerNames = findHostNames(formerText);
+    const nextNames = findHostNames(nextText);
+    const removedNames = formerNames.filter(name => !nextNames.includes(name));
+    const newNames = nextNames.filter(name => !formerNames.includes(name));
+    for (const [index, name] of newNames.entries()) {
+      const removedName = removedNames[index];
+      if (removedName === undefined) {
+        added.add(shortened(name));
+      } else {
+        replaced.add(`${shortened(removedName)} → ${shortened(name)}`);
       }
     }
   }
@@ -61,6 +62,10 @@ export async function hostNotes(
     unread.length > 0 &&
       l10n.t('Not checked for host names, because the values are binary or too large: {0}.', namesOf(unread)),
   ]);
+}
+
+function findHostNames(text = ''): readonly string[] {
+  return hostNamesIn(withoutCredentials(text), { urlsOnly: namesSecret(text) });
 }
 
 /**

@@ -101,7 +101,11 @@ export function firstMatchingAnswer<Answer>(
     const failures: unknown[] = [];
     const checked = answers.map(coming =>
       coming.then(
-        answer => fits(answer) && resolve(answer),
+        answer => {
+          if (fits(answer)) {
+            resolve(answer);
+          }
+        },
         (failure: unknown) => failures.push(failure),
       ),
     );

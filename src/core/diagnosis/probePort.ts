@@ -55,7 +55,9 @@ export async function probePort(url: string, side: PortAnswer['side'], cancel?: 
     socket.on('data', (chunk: Buffer) => {
       text += chunk.toString('latin1', 0, maxAnswer);
       state = 'answers';
-      return text.length > maxAnswer && socket.destroy();
+      if (text.length > maxAnswer) {
+        socket.destroy();
+      }
     });
     socket.write(`GET /version HTTP/1.0\r\nHost: ${hostname}\r\n\r\n`);
     await once(socket, 'close', { signal });

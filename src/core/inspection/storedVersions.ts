@@ -187,8 +187,12 @@ class VersionCollector implements SummaryCollector {
       return;
     }
     const version = versions.get(this.lastFacts.id ?? idOf(type));
-    // Beyond the maximum number of versions, nothing is known about them.
-    (version.type.apiVersion === type.apiVersion ? version : unknown).add(key);
+    if (version.type.apiVersion === type.apiVersion) {
+      version.add(key);
+    } else {
+      // Beyond the maximum number of versions, nothing is known about them.
+      unknown.add(key);
+    }
     const { definition } = type;
     if (definition && described.resource === 'customresourcedefinitions' && this.definitions.length < maxDefinitions) {
       this.definitions.push({ key: key.slice(), ...definition });

@@ -219,7 +219,15 @@ class LockedRun {
     const { plan } = this.run;
     const discard = (shell: NodeShell, host: string) =>
       runNodeStep({ kind: 'discardStaged', node: listNodes(plan).get(host) as NodeSetup }, plan.run, shell);
-    await Promise.allSettled([this.hasJournal ? isComplete && this.mark('ended') : plan.kept && this.onAll(discard)]);
+    try {
+      if (this.hasJournal && isComplete) {
+        await this.mark('ended');
+      } else if (!this.hasJournal && plan.kept) {
+        await this.onAll(discard);
+      }
+    } catch {
+      // The outcome of the repair is already known, and a failure to clean up must not replace it.
+    }
   }
 
   private async onAll(run: (shell: NodeShell, host: string) => Promise<ScriptResult>): Promise<void> {

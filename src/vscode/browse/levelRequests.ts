@@ -37,7 +37,11 @@ export class LevelRequests<Row> {
         await sleep(sendingTime);
       })();
       this.sending.set(parent, sent);
-      void sent.then(() => this.sending.get(parent) === sent && this.sending.delete(parent));
+      void sent.then(() => {
+        if (this.sending.get(parent) === sent) {
+          this.sending.delete(parent);
+        }
+      });
     }
   }
 

@@ -92,10 +92,8 @@ export async function readOutline(
     // A resource counts as namespaced only if all of these keys are. A key without a namespace would otherwise have no
     // row.
     const isNamespaced = namespaces.length > 0 && !namespaces.includes(undefined);
-    (isNamespaced ? namespaced : clusterWide).push({
-      ...directory,
-      name: resourceName(directory, reader.etcdPrefixes),
-    });
+    const resources = isNamespaced ? namespaced : clusterWide;
+    resources.push({ ...directory, name: resourceName(directory, reader.etcdPrefixes) });
     for (const namespace of isNamespaced ? namespaces : []) {
       seenNamespaces.add(namespace as string);
     }

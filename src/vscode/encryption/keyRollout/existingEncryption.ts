@@ -29,7 +29,11 @@ export async function findExistingEncryption(
       try {
         const found = await containsEncrypted(source.reader, signal);
         if (found !== false) {
-          (found ? encrypted : unknown).push(configuration.name);
+          if (found) {
+            encrypted.push(configuration.name);
+          } else {
+            unknown.push(configuration.name);
+          }
         }
       } catch (error) {
         if (hasCode(error, 'cancelled')) {

@@ -74,7 +74,11 @@ export async function offerToConnect(connections: Connections, connectionId: str
         }
       };
       disposables.addAll(
-        connections.onDidChangeState(() => connections.find(connectionId)?.state.kind === 'connected' && resolve(true)),
+        connections.onDidChangeState(() => {
+          if (connections.find(connectionId)?.state.kind === 'connected') {
+            resolve(true);
+          }
+        }),
         // A save needs the connection too, and VS Code has hidden the message by then. The new one closes it.
         vscode.workspace.onWillSaveTextDocument(({ document, reason }) => {
           if (document.uri.authority === connectionId && reason === vscode.TextDocumentSaveReason.Manual) {

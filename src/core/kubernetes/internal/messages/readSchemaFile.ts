@@ -71,7 +71,11 @@ async function readProtoFiles(first: string) {
         root.addJSON(protobuf.common.get(name)?.nested ?? {});
       } else {
         const found = await findImport(name, dirname(path));
-        (found ? paths : missingImports).add(found ?? name);
+        if (found) {
+          paths.add(found);
+        } else {
+          missingImports.add(name);
+        }
       }
     }
   }

@@ -180,7 +180,8 @@ export class RequestReader {
       if (tag === message(1)) {
         compares.push(this.compare(part));
       } else {
-        (tag === message(2) ? success : failure).push(...this.operation(part, depth));
+        const branch = tag === message(2) ? success : failure;
+        branch.push(...this.operation(part, depth));
       }
       return true;
     });
