@@ -5,7 +5,7 @@
 
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '#core/base/shape';
 import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
-import type { ReadOptions } from '#core/inspection/inspect';
+import type { InspectionReadOptions } from '#core/inspection/inspect';
 import type { AuditLog } from '#core/kubernetes/auditLog';
 import type { Button } from '#report/buttons';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
@@ -44,7 +44,7 @@ export interface Sources {
   readonly backups: BackupSource;
 }
 
-export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
+export interface RunContext extends Pick<InspectionReadOptions, 'signal' | 'decrypt'> {
   /** Called with the part of the work that is done, from 0 to 1. */
   readonly progress?: (share: number) => void;
   /** Receives what a stream cannot say in its output, as a sentence. */
@@ -175,7 +175,7 @@ export function readOptions({
   atRest: _atRest,
   openBackups: _backups,
   ...options
-}: RunContext): ReadOptions {
+}: RunContext): InspectionReadOptions {
   return { ...options, onProgress: ({ inspected, total }) => progress?.(inspected / Math.max(1, total)) };
 }
 

@@ -1,6 +1,6 @@
 import { bytesFromText } from '#core/base/bytes';
 import { throwIfUnanswered, throwUnless } from '#core/base/errors';
-import { findRegistries, hasKubernetes, registriesAmong } from '#core/health/findRegistries';
+import { findRegistries, hasKubernetesRegistry, registriesAmong } from '#core/health/findRegistries';
 import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
 import { prefixesOfBoth } from '#core/kubernetes/registryObjects';
 import { addEtcdPrefixes } from '#core/kubernetes/registryPath';
@@ -31,9 +31,9 @@ export function knownRegistries(reader: KeyspaceReader): Promise<readonly string
   return search;
 }
 
-/** As {@link hasKubernetes}, for a connection. */
+/** As {@link hasKubernetesRegistry}, for a connection. */
 export async function storesKubernetes(reader: KeyspaceReader): Promise<boolean | undefined> {
-  const result = await hasKubernetes(reader, await knownRegistries(reader));
+  const result = await hasKubernetesRegistry(reader, await knownRegistries(reader));
   if (result === undefined) {
     // The store is empty, and its API server can start later.
     searches.delete(reader);

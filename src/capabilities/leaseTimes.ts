@@ -9,7 +9,7 @@ import { throwIfUnanswered } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions, KeyValue } from '#core/base/keyValue';
 import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { timeAt } from '#core/kubernetes/json';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
@@ -44,7 +44,7 @@ export async function readLeaseSpan(
   reader: KeyspaceReader,
   revision: bigint,
   options: CallOptions = {},
-): Promise<TimeSpan | undefined> {
+): Promise<RevisionTimeSpan | undefined> {
   const leases = await leasesAt(reader, revision, options);
   const [readable] = leases;
   if (!readable) {

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import type { LeftOutReason } from '#core/snapshot/backupParts';
-import { type BackupChain, listLeftOut } from '#core/snapshot/rebuildAccount';
+import { type BackupChain, listLeftOutParts } from '#core/snapshot/rebuildAccount';
 import { firstNames, nameText, numberText } from '#report/messageText';
 
 const maxNamed = 3;
@@ -9,7 +9,7 @@ const maxNamed = 3;
 /** Returns which parts of a backup were not used, and where it ends for that, as sentences; none if all were used. */
 export function describeLeftOut(chain: BackupChain): readonly string[] {
   const { missing, revision } = chain;
-  const leftOut = listLeftOut(chain);
+  const leftOut = listLeftOutParts(chain);
   if (leftOut.length === 0) {
     return [];
   }

@@ -8,7 +8,7 @@ import { isUnanswered, throwIfAborted, throwUnless } from '#core/base/errors';
 import type { CallOptions } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { currentRevision } from '#core/keyspace/readKey';
-import type { PastRevision, TimeSpan } from '#core/keyspace/revisionClock';
+import type { PastRevision, RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { hasLeases, readLeaseSpan } from './leaseTimes';
 
 /** Milliseconds. Somebody who has just connected has no use for the times since then. */
@@ -38,7 +38,7 @@ export function timeOfRevision(
   reader: KeyspaceReader,
   revision: bigint,
   { onUnanswered, ...options }: TimeOptions = {},
-): Promise<TimeSpan | undefined> {
+): Promise<RevisionTimeSpan | undefined> {
   return readTime(reader, revision, options).catch(error => {
     if (isUnanswered(error)) {
       onUnanswered?.();
@@ -55,7 +55,7 @@ async function readTime(
   reader: KeyspaceReader,
   revision: bigint,
   { isExact = false, ...options }: TimeOptions,
-): Promise<TimeSpan | undefined> {
+): Promise<RevisionTimeSpan | undefined> {
   const recorded = reader.recordedTimeOf?.(revision);
   if (recorded !== undefined) {
     return { from: recorded, to: recorded };
@@ -80,7 +80,7 @@ export type RevisionAtTime =
   /** The first revision with a known time is later. */
   | { readonly kind: 'tooEarly'; readonly first: PastRevision }
   /** The file ends before that time. */
-  | { readonly kind: 'tooLate'; readonly end: TimeSpan }
+  | { readonly kind: 'tooLate'; readonly end: RevisionTimeSpan }
   | { readonly kind: 'unknown' };
 
 /** Milliseconds after the last renewal of a Lease that a file can still cover. */

@@ -7,7 +7,7 @@ import type { HeldStates } from '#core/keyspace/heldStates';
 import type { KeyCache } from '#core/keyspace/keyCache';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import { ReadableKeyspace, WritableKeys } from '#core/keyspace/readableKeyspace';
-import type { Moment } from '#core/snapshot/backupParts';
+import type { BackupMoment } from '#core/snapshot/backupParts';
 import type { RebuildSource } from '#core/snapshot/rebuildSnapshot';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
 import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
@@ -136,5 +136,5 @@ export interface SurvivingFiles {
   /** Opens their history, for the times in it. The caller closes it. */
   openHistory(): Promise<FileSource & { close(): Promise<void> }>;
   /** Returns the files for an earlier moment: a store of incremental backups has different parts for it. */
-  upTo(moment: Moment): Promise<SurvivingFiles>;
+  upTo(moment: BackupMoment): Promise<SurvivingFiles>;
 }

@@ -4,10 +4,9 @@
  */
 
 import { emptyBytes } from '#core/base/bytes';
-import { prefixRange } from '#core/base/keyRange';
+import { isInRange, prefixRange, reachesRangeEnd } from '#core/base/keyRange';
 import { isIncompleteAt } from '#core/keyspace/keyspaceReader';
-import { isInRange, reachesRangeEnd } from '#core/keyspace/spans';
-import { type BackupChain, listLeftOut } from '#core/snapshot/rebuildAccount';
+import { type BackupChain, listLeftOutParts } from '#core/snapshot/rebuildAccount';
 import type { Corruption, Source } from './source';
 
 /**
@@ -64,7 +63,7 @@ function chainGaps(chain: BackupChain, isLatest: boolean): readonly SourceGap[] 
   if (chain.base?.digest === 'wrong') {
     gaps.push('wrongDigest');
   }
-  if (isLatest && listLeftOut(chain).length > 0) {
+  if (isLatest && listLeftOutParts(chain).length > 0) {
     gaps.push('partsLeftOut');
   }
   return gaps;

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { numberText, textLanguage } from '#report/messageText';
 import { dateTimeText, timeText } from '#report/timeText';
 
@@ -8,20 +8,20 @@ const day = 24 * 60 * 60 * 1000;
 /** Milliseconds: the year 10000. An object can claim any time. */
 const maxTime = Date.UTC(10_000, 0);
 
-export function revisionAndTime(revision: bigint, time: TimeSpan | undefined): string {
+export function revisionAndTime(revision: bigint, time: RevisionTimeSpan | undefined): string {
   const number = numberText(revision);
   return time === undefined ? number : l10n.t('{0} ({1})', number, timeSpanText(time));
 }
 
 /** Returns a time as text, such as "11:58", or "between 11:58 and 12:01" if it is not known exactly. */
-export function timeSpanText({ from, to, isOpenEnded }: TimeSpan): string {
+export function timeSpanText({ from, to, isOpenEnded }: RevisionTimeSpan): string {
   const start = momentText(from);
   const end = momentText(to);
   return start === end ? orLater(end, isOpenEnded) : l10n.t('between {0} and {1}', start, end);
 }
 
 /** Like {@link timeSpanText}, for a row without much room: "11:58–12:01". */
-export function shortTimeSpan({ from, to, isOpenEnded }: TimeSpan): string {
+export function shortTimeSpan({ from, to, isOpenEnded }: RevisionTimeSpan): string {
   return orLater([...new Set([momentText(from), momentText(to)])].join('–'), isOpenEnded);
 }
 
@@ -41,7 +41,7 @@ export function localTime(time: number, now = Date.now()): string {
 }
 
 /** Like {@link shortTimeSpan}, with seconds. */
-export function localSpanText(span: TimeSpan | undefined): string {
+export function localSpanText(span: RevisionTimeSpan | undefined): string {
   if (!span || ![span.from, span.to].every(time => Math.abs(time) < maxTime)) {
     return l10n.t('unknown');
   }
@@ -49,7 +49,7 @@ export function localSpanText(span: TimeSpan | undefined): string {
 }
 
 /** Like {@link timeSpanText}, for text that leaves this machine: `2026-12-24 02:40:07–02:40:17 UTC`. */
-export function utcSpanText(span: TimeSpan | undefined): string {
+export function utcSpanText(span: RevisionTimeSpan | undefined): string {
   if (!span || ![span.from, span.to].every(time => Math.abs(time) < maxTime)) {
     return l10n.t('unknown');
   }

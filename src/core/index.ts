@@ -76,7 +76,7 @@ export { storedVersions } from './inspection/storedVersions';
 export { whatChanged } from './inspection/whatChanged';
 export type { DifferenceKind, KeyDifference, KeyNumbers } from './keyspace/compareKeyspaces';
 export { type CompareOptions, type CompareProgress, compareKeyspaces } from './keyspace/compareKeyspaces';
-export { countKeys, sampleKeys } from './keyspace/countKeys';
+export { countKeys } from './keyspace/countKeys';
 export { KeyCache } from './keyspace/keyCache';
 export { keyFromPath, pathFromKey } from './keyspace/keyPath';
 export type { KeyspaceReader, KeyWriter } from './keyspace/keyspaceReader';
@@ -87,6 +87,7 @@ export type { HistoryEnd, HistoryReader, KeyHistory, KeyRevision } from './keysp
 export { type LiveHistoryOptions, liveHistory } from './keyspace/liveHistory';
 export { findLocks, type Lock, type Locks } from './keyspace/locks';
 export type { KeyPermission } from './keyspace/readableKeyspace';
+export { sampleKeys } from './keyspace/sampleKeys';
 export { searchKeys } from './keyspace/searchKeys';
 export type { AtRestNames } from './kubernetes/atRestLabel';
 export { corruptedAt } from './kubernetes/corruptedValue';

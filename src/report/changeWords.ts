@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import type { AtRestNames } from '#core/kubernetes/atRestLabel';
-import type { FoundUser } from '#core/kubernetes/auditLog';
+import type { AuditUser } from '#core/kubernetes/auditLog';
 import type { DescribedChange, ValueChange } from '#core/kubernetes/describeChange';
 import type { FieldChange } from '#core/kubernetes/fieldChange';
 import type { FieldChanges } from '#core/kubernetes/fieldChanges';
@@ -139,7 +139,7 @@ export function writerWords(origin: WriteOrigin | undefined): string {
 }
 
 /** Returns the user of a write. A match by object, verb and time alone is called probable. */
-export function userWords({ names, impersonator, isCertain }: FoundUser): string {
+export function userWords({ names, impersonator, isCertain }: AuditUser): string {
   const users = names.map(nameText).reduce((first, second) => l10n.t('{0} or {1}', first, second));
   const user = impersonator === undefined ? users : l10n.t('{0}, impersonated by {1}', users, nameText(impersonator));
   return isCertain ? l10n.t('user {0}', user) : l10n.t('probably user {0}', user);

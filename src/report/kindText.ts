@@ -1,4 +1,4 @@
-import { pluralOf } from '#core/kubernetes/objectKinds';
+import { pluralOfKind } from '#core/kubernetes/objectKinds';
 import { nameText } from './messageText';
 
 /** Returns a kind for use after a number, such as "Pod" or "NetworkPolicies". Kinds are English in every language. */
@@ -6,5 +6,5 @@ export function kindText(kind: string, count: number): string {
   // Some kinds are already plural, such as Endpoints and the names of resources. Ingress and ComponentStatus are not.
   const isPlural = /^[a-z].*s$|[^su]s$/.test(kind);
   const stem = kind.slice(0, -1);
-  return nameText(count === 1 || kind === '' || isPlural ? kind : stem + pluralOf(kind).slice(stem.length));
+  return nameText(count === 1 || kind === '' || isPlural ? kind : stem + pluralOfKind(kind).slice(stem.length));
 }

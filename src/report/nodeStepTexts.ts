@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { distributionOf } from '#core/nodes/distributions';
 import { kubeadmCertificates } from '#core/nodes/kubeadmLayout';
-import { writeCommands } from '#core/nodes/nodeScript';
+import { writeStepCommands } from '#core/nodes/nodeScript';
 import type { NodeStep } from '#core/nodes/nodeStep';
 import { nameText } from './messageText';
 
@@ -9,7 +9,7 @@ import { nameText } from './messageText';
 export function describeNodeStep(step: NodeStep): string {
   switch (step.kind) {
     case 'setFlags':
-      return writeCommands(step) ? l10n.t('Change the settings') : describeFlags(step);
+      return writeStepCommands(step) ? l10n.t('Change the settings') : describeFlags(step);
     case 'issueCertificate':
       return l10n.t('Issue the certificate {0} from the CA', kubeadmCertificates[step.role].name);
     case 'removeMember':

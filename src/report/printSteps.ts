@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '#core/base/collections';
 import { shellWord } from '#core/base/shellQuoting';
 import { distributionOf } from '#core/nodes/distributions';
-import { isLocalStep, writeCommands, writeScript } from '#core/nodes/nodeScript';
+import { isLocalStep, writeScript, writeStepCommands } from '#core/nodes/nodeScript';
 import type { NodeSetup } from '#core/nodes/nodeSetup';
 import type { NodeStep } from '#core/nodes/nodeStep';
 import { requireCondition } from '#core/nodes/scriptGuards';
@@ -47,7 +47,7 @@ function identifyNode({ node }: Pick<Block, 'node'>): string {
 function divide(steps: readonly NodeStep[], run: string): readonly Block[] {
   const blocks: Block[] = [];
   for (const step of steps) {
-    const commands = writeCommands(step, run);
+    const commands = writeStepCommands(step, run);
     const type = commands ? chooseBlockType(step) : 'manual';
     const title = comment(describeNodeStep(step));
     // The title shows the reader what follows, and how far the script has come.

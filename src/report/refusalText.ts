@@ -4,7 +4,7 @@
  */
 import * as l10n from '@vscode/l10n';
 import type { Refusal, UncheckedReason } from '#core/kubernetes/refusal';
-import type { FormatName } from '#core/kubernetes/stringFormats';
+import type { StringFormatName } from '#core/kubernetes/stringFormats';
 import { firstNames, nameText, numberText, quotedText, shortened } from './messageText';
 
 const maxListed = 12;
@@ -88,9 +88,9 @@ function conditionText(field: string, value: string | undefined): string {
   return value === undefined ? l10n.t('{0} is set', field) : l10n.t('{0} is {1}', field, value);
 }
 
-function formatText(format: FormatName): string {
+function formatText(format: StringFormatName): string {
   const like = (example: string) => l10n.t('Must have a format like {0}.', example);
-  const texts: Record<FormatName, string> = {
+  const texts: Record<StringFormatName, string> = {
     dnsLabel: l10n.t("Must be at most 63 lowercase letters, digits and '-', with a letter or digit at both ends."),
     letterLabel: l10n.t("Must be at most 63 lowercase letters, digits and '-', from a letter to a letter or digit."),
     dnsSubdomain: l10n.t("Must be a DNS name: at most 253 lowercase letters, digits, '-' and '.'."),

@@ -1,7 +1,7 @@
 /** The words for an aggregated API that is down. The health check and the search for leftovers use the same ones. */
 import * as l10n from '@vscode/l10n';
 import type { UnavailableApi } from '#core/kubernetes/apiServices';
-import { isPlainName } from '#core/kubernetes/kubectlCommands';
+import { isSafeForKubectl } from '#core/kubernetes/kubectlCommands';
 import { nameText } from './messageText';
 
 /** Returns why it is unavailable, without a period. */
@@ -27,6 +27,6 @@ export function unavailableApiAdvice(apis: readonly UnavailableApi[]): {
     text: l10n.t(
       'Repair the server behind it. Only if that was uninstalled for good, delete the APIService. Kubernetes then completes the deletion of namespaces, without any change to their finalizers.',
     ),
-    commands: apis.filter(({ name }) => isPlainName(name)).map(({ name }) => `kubectl delete apiservice ${name}`),
+    commands: apis.filter(({ name }) => isSafeForKubectl(name)).map(({ name }) => `kubectl delete apiservice ${name}`),
   };
 }

@@ -6,13 +6,13 @@ import { formatLeaseId } from '#core/base/keyValue';
 import { visibleText } from '#core/base/visibleText';
 import type {
   ChangeTimeline,
-  PathStep,
-  Role,
   TimelineCause,
   TimelineEffect,
   TimelineLine,
   TimelineObject,
+  TimelinePathStep,
   TimelineProblem,
+  TimelineRole,
 } from '#core/inspection/changeTimeline';
 import { keyText } from '#core/keyspace/keyText';
 import { changeWords, userWords } from './changeWords';
@@ -160,7 +160,7 @@ export function objectProblemText(problem: TimelineProblem): string {
   return notes.length > 0 ? `${text} (${notes.join(', ')})` : text;
 }
 
-export function roleText(role: Role): string {
+export function roleText(role: TimelineRole): string {
   return {
     likely: l10n.t('Likely cause of'),
     possible: l10n.t('Possible cause of'),
@@ -190,7 +190,7 @@ export function pathToCauseText({ path = [], field, cause }: TimelineLine): stri
   return cause.action === 'deleted' ? l10n.t('{path}, which was deleted.', words) : `${words.path}.`;
 }
 
-function stepText({ from, edge, to }: PathStep): string {
+function stepText({ from, edge, to }: TimelinePathStep): string {
   const names = { from: objectText(from), to: objectText(to) };
   return {
     belongsTo: l10n.t('{from} belongs to {to}', names),

@@ -4,7 +4,7 @@ import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '#core/base/er
 import type { EtcdStore, Timeouts } from '#core/etcd/etcdStore';
 import type { EtcdOptions } from '#core/etcd/openEtcd';
 import type { TlsOptions } from '#core/etcd/tlsOptions';
-import type { ClusterCondition } from '#core/health/quorum';
+import type { ClusterCondition } from '#core/health/clusterCondition';
 import { type ConnectionConfiguration, wayText } from '#report/connectionConfiguration';
 import type { OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
 import { readPemFile } from './readPemFile';
@@ -179,7 +179,7 @@ async function findCondition(store: EtcdStore, signal: AbortSignal): Promise<Clu
   }
   // Most commands never ask for the condition, so they do not load this.
   const { collectMembers } = await import('#core/health/collectMembers');
-  const { judgeClusterCondition: conditionOf } = await import('#core/health/quorum');
+  const { judgeClusterCondition: conditionOf } = await import('#core/health/clusterCondition');
   const condition = conditionOf(await collectMembers(store, { isBrief: true, areEndpointsEnough: true, signal }));
   if (!condition.outage) {
     return condition;

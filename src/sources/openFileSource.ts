@@ -9,7 +9,7 @@ import {
   walSource,
 } from '#capabilities/source';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import { readFormat } from '#core/snapshot/unpacking';
+import { readPackedFormat } from '#core/snapshot/unpacking';
 import type { ConnectionConfiguration, LogSources } from '#report/connectionConfiguration';
 import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';
 import type { FileOpening } from './files/fileOpening';
@@ -83,7 +83,7 @@ export async function openFileSource(
 
 /** Returns a file that needs no unpacking, without reading its keys; undefined for any other. */
 export async function describePlainSnapshot(path: string): Promise<SnapshotFile | undefined> {
-  if ((await looksLikeLog(path)) || (await readFormat(path)).format !== 'database') {
+  if ((await looksLikeLog(path)) || (await readPackedFormat(path)).format !== 'database') {
     return undefined;
   }
   return { configuration: configureFile(path, { kind: 'snapshot', path }), databasePath: path };

@@ -1,6 +1,6 @@
 import type { ClusterSource, Source } from '#capabilities/source';
 import type { HistoryMark } from '#core/etcd/historyMark';
-import type { ClusterCondition } from '#core/health/quorum';
+import type { ClusterCondition } from '#core/health/clusterCondition';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 
 /** The password of a user, or the passphrase of a private key. */

@@ -3,7 +3,7 @@ import { WriteHazards } from '#capabilities/values/shared/writeHazards';
 import { bytesFromText } from '#core/base/bytes';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { placesOf } from '#core/kubernetes/objectKinds';
+import { placesOfKind } from '#core/kubernetes/objectKinds';
 import { knownKinds } from '#core/kubernetes/schema';
 import { type ControlPlane, startControlPlane } from '#test/support/controlPlane/startControlPlane';
 import type { AnyObject } from '#test/support/recordedIncidents';
@@ -49,7 +49,7 @@ describe('the gate, with a real API server', function () {
       const served: AnyObject = await plane.api.get(base);
       for (const { name, kind, namespaced, verbs } of served.resources) {
         const namespace = namespaced ? 'default' : undefined;
-        const { paths, isGuess } = placesOf({ kind, namespace, name: nameFor(kind) });
+        const { paths, isGuess } = placesOfKind({ kind, namespace, name: nameFor(kind) });
         if (verbs.includes('watch') && !name.includes('/')) {
           assert.ok(!isGuess, `The directory of ${kind} is known.`);
           resources.push({

@@ -2,7 +2,8 @@
 
 import type { CheckStatus } from '#core/health/checkResult';
 import { evaluateHealth } from '#core/health/evaluateHealth';
-import type { HealthFacts, MemberFacts, Problem } from '#core/health/healthFacts';
+import type { Problem } from '#core/health/fact';
+import type { HealthFacts, MemberFacts } from '#core/health/healthFacts';
 import type { CheckId } from '#core/health/healthReport';
 import type { Histogram } from '#core/health/histogram';
 import type { MemberMetrics } from '#core/health/memberMetrics';

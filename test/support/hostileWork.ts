@@ -22,7 +22,7 @@ import { hostNamesIn } from '#core/keyspace/hostNames';
 import { keyFromPath, maxDocumentKey, pathFromKey } from '#core/keyspace/keyPath';
 import { keyPattern } from '#core/keyspace/keyPattern';
 import { keyText } from '#core/keyspace/keyText';
-import { cutAfterFirst } from '#core/keyspace/spans';
+import { cutSpanAfterFirst } from '#core/keyspace/spans';
 import { copiedNames } from '#core/kubernetes/copiedNames';
 import { credentialsIn } from '#core/kubernetes/credentials';
 import { isEditableAsText } from '#core/kubernetes/dataEntries';
@@ -31,7 +31,7 @@ import { describeChange } from '#core/kubernetes/describeChange';
 import { fieldHistory, leafPaths } from '#core/kubernetes/fieldHistory';
 import { findBrokenText } from '#core/kubernetes/findBrokenText';
 import { guessLanguage } from '#core/kubernetes/guessLanguage';
-import { hideCredentials, withoutUsers } from '#core/kubernetes/hideCredentials';
+import { hideCredentials, withoutUrlCredentials } from '#core/kubernetes/hideCredentials';
 import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
 import { packedTextsOf } from '#core/kubernetes/internal/layers/packedTexts';
 import { formatOneLineJson } from '#core/kubernetes/internal/plainJson/formatJson';
@@ -42,7 +42,7 @@ import type { JsonObject } from '#core/kubernetes/json';
 import { textOfMessage } from '#core/kubernetes/messageDocument';
 import { measureMessageFit } from '#core/kubernetes/messageFit';
 import { textOfMessagePack } from '#core/kubernetes/messagePack';
-import { registryOf } from '#core/kubernetes/messageType';
+import { messageTypeRegistry } from '#core/kubernetes/messageType';
 import { textOfBytes } from '#core/kubernetes/notation';
 import { objectState } from '#core/kubernetes/objectState';
 import { ObjectText, unquoted } from '#core/kubernetes/objectText';
@@ -123,7 +123,7 @@ export const workOnTexts: readonly HostileWork<string>[] = [
     run: text =>
       ['password="aaaa', 'parse "postgres://a:', 'invalid port "', '%41 a:'].map(start => [
         hideCredentials(`${text} ${start}${text}@`),
-        withoutUsers(`${start}${text}@`),
+        withoutUrlCredentials(`${start}${text}@`),
       ]),
   },
   {
@@ -269,7 +269,7 @@ export const workOnTexts: readonly HostileWork<string>[] = [
     name: 'parts of a level that begins with a key',
     run: text => {
       const first = bytesFromText(text);
-      return cutAfterFirst({ first, rangeEnd: Uint8Array.of(0xff, 0xff), count: 2 }, first);
+      return cutSpanAfterFirst({ first, rangeEnd: Uint8Array.of(0xff, 0xff), count: 2 }, first);
     },
   },
   {
@@ -353,7 +353,7 @@ export const workOnValues: readonly HostileWork<Uint8Array>[] = [
   { name: 'protobuf message', limit: inThread, run: value => textOfMessage(value, anyMessage) },
   {
     name: 'type of a protobuf message',
-    run: value => measureMessageFit(value, FileDescriptorSetSchema, registryOf(anyMessage.schema)),
+    run: value => measureMessageFit(value, FileDescriptorSetSchema, messageTypeRegistry(anyMessage.schema)),
   },
   { name: 'MessagePack', run: textOfMessagePack },
   { name: 'uids', run: value => replaceUids(value, new Map([['', '']])) },

@@ -10,7 +10,7 @@ import { decideMemberState, findDivergedMembers, type MemberObservation } from '
 import { assumeSetup } from '#core/nodes/distributions';
 import type { NodeShell } from '#core/nodes/nodeShell';
 import type { NodeStep } from '#core/nodes/nodeStep';
-import { journalFile } from '#core/repair/earlierRepair';
+import { repairJournalFile } from '#core/repair/earlierRepair';
 import { findEarlierRepair, type RepairJournal } from '#core/repair/internal/repairJournal';
 import type { ObservedCluster, ObservedMember } from '#core/repair/observedCluster';
 import { refuseRepair } from '#core/repair/repairRefusal';
@@ -221,7 +221,7 @@ export class ModelCluster {
     const openShell = (host: string): NodeShell => ({
       close: async () => undefined,
       run: async (script, input) => {
-        if (script.includes(journalFile)) {
+        if (script.includes(repairJournalFile)) {
           this.writeJournal(host, run, script, input !== undefined);
           return { isSuccess: true, output: '' };
         }

@@ -1,9 +1,9 @@
 /** The recorded incidents of test/fixtures/incidents, and invented ones on the same cluster. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { isInRange } from '#core/base/keyRange';
 import type { KeyValue, RangeRequest, RangeResult } from '#core/base/keyValue';
-import { isInRange } from '#core/keyspace/spans';
-import type { Write, WriteHistory, WriteSpan } from '#core/keyspace/writeHistory';
+import type { HistoryWrite, WriteHistory, WriteSpan } from '#core/keyspace/writeHistory';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
 import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
@@ -34,7 +34,7 @@ export type AnyObject = any;
 
 /** A list of writes in memory, each with its own revision. */
 export class WrittenHistory implements WriteHistory {
-  private readonly writes: Write[] = [];
+  private readonly writes: HistoryWrite[] = [];
   private readonly current = new Map<string, { readonly value: Uint8Array; readonly lease: bigint }>();
 
   constructor(recorded: readonly RecordedWrite[] = []) {
@@ -97,7 +97,7 @@ export class WrittenHistory implements WriteHistory {
     }
   }
 
-  async readWrites({ since = 1n }: WriteSpan, take: (write: Write) => void) {
+  async readWrites({ since = 1n }: WriteSpan, take: (write: HistoryWrite) => void) {
     this.writes.filter(({ revision }) => revision > since).forEach(take);
     return { since, until: BigInt(this.writes.length + 1) };
   }

@@ -15,7 +15,7 @@ import { readKeyRecord } from '#core/keyspace/keyRecord';
 import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
 import { callThread } from '#core/kubernetes/internal/thread/callThread';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
-import { patternOf } from '#core/kubernetes/valueQuery';
+import { patternOfQuery } from '#core/kubernetes/valueQuery';
 import { openSnapshot } from '#core/snapshot/openSnapshot';
 import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
 import { errorTexts } from '#report/errors/allErrorTexts';
@@ -70,7 +70,7 @@ describe('an error', () => {
     'a key in an EncryptionConfiguration': () => parseEncryptionConfiguration(configuration(secret)),
     'a certificate': () => checkTlsMaterial({ ca: pem('CERTIFICATE') }),
     'the password of an endpoint': () => parseEndpoints([`https://root:${secret}@a:2379/b`], false),
-    'a regular expression': () => patternOf({ kind: 'regularExpression', text: `${secret}: (` }),
+    'a regular expression': () => patternOfQuery({ kind: 'regularExpression', text: `${secret}: (` }),
     'the status of a call': () => {
       const details = `cannot put ${secret}`;
       const error = Object.assign(new Error(details), { code: status.INTERNAL, details, metadata: new Metadata() });

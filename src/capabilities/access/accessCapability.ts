@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { throwIfAborted } from '#core/base/errors';
+import { isInRange } from '#core/base/keyRange';
 import type { Access } from '#core/etcd/accessRights';
 import { keyText } from '#core/keyspace/keyText';
 import type { KeyPermission } from '#core/keyspace/readableKeyspace';
-import { isInRange } from '#core/keyspace/spans';
 import { buildTable, type TableColumn } from '#report/buildTable';
 import { about, type ButtonAbout, type PlainButton } from '#report/buttons';
 import { keyFromInput, quoted } from '#report/keyInput';

@@ -6,12 +6,11 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes, equalBytes } from '#core/base/bytes';
 import { EtcdscopeError, throwIfAborted, throwIfUnexpected } from '#core/base/errors';
-import { type KeyRange, prefixRange } from '#core/base/keyRange';
+import { isInRange, type KeyRange, prefixRange, reachesRangeEnd } from '#core/base/keyRange';
 import { text } from '#core/base/shape';
 import type { Access, AccessStep } from '#core/etcd/accessRights';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { findRegistries } from '#core/health/findRegistries';
-import { isInRange, reachesRangeEnd } from '#core/keyspace/spans';
 import { errorSentence } from '#report/errors/errorSentences';
 import { keyFromInput, prefixFromInput, quoted } from '#report/keyInput';
 import { shortened } from '#report/messageText';

@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { onAbort } from '#core/base/abortSignals';
 import { EtcdscopeError } from '#core/base/errors';
-import { type Freshness, LiveRows, type LiveScope, type RowChange } from '#core/etcd/liveRows';
+import { LiveRows, type LiveScope, type RowChange, type RowsFreshness } from '#core/etcd/liveRows';
 import { isFatalToConnection } from '#core/etcd/watchKeys';
 import type { ObjectCells } from '#core/inspection/objectCells';
 import { numberText } from '#report/messageText';
@@ -145,7 +145,7 @@ async function* takeChanges(
 }
 
 /** @throws the error of a first read that has failed, and one after which the rows are not followed. */
-function throwIfEnded(freshness: Freshness): void {
+function throwIfEnded(freshness: RowsFreshness): void {
   if (freshness.kind !== 'stale') {
     return;
   }
@@ -158,7 +158,7 @@ function throwIfEnded(freshness: Freshness): void {
 /** Says what the lines cannot show, and does not repeat it. */
 class WatchNotices {
   /** Since the table was last live. */
-  private readonly reportedKinds = new Set<Freshness['kind']>();
+  private readonly reportedKinds = new Set<RowsFreshness['kind']>();
   private readonly reportedGaps = new Set<string>();
   private isFirst = true;
 
@@ -191,7 +191,7 @@ class WatchNotices {
     this.reportFreshness(freshness);
   }
 
-  private reportFreshness(freshness: Freshness): void {
+  private reportFreshness(freshness: RowsFreshness): void {
     const { reportedKinds } = this;
     const report = (sentence: string) => this.context.warn?.(`${utcTimeText(Date.now())}: ${sentence}`);
     const problem = freshnessText(freshness);

@@ -1,6 +1,6 @@
 import type { Diagnosis } from '#core/diagnosis/diagnose';
 import type { Finding } from '#core/diagnosis/finding';
-import { idOf } from '#core/diagnosis/knownMember';
+import { knownMemberId } from '#core/diagnosis/knownMember';
 import { wordsOf } from './causeText';
 import { describeCause } from './describeCause';
 import { decideVerdict } from './diagnosisVerdict';
@@ -44,7 +44,7 @@ export function diagnosisData(diagnosis: Diagnosis): object {
     quorum: cluster.quorum,
     members: cluster.members.map(member => ({
       name: member.name,
-      id: idOf(member),
+      id: knownMemberId(member),
       state: diagnosis.states.get(member)?.kind ?? 'removed',
       version: member.answer?.version ?? member.runs.at(-1)?.version,
       ...nodeData(member),

@@ -4,8 +4,8 @@ import { findProofOfRemoval } from '#core/diagnosis/findingDetails';
 import {
   type DataDirectory,
   type DirectoryProblem,
+  directoryPreventsStart,
   findNewestDirectory,
-  preventsStart,
 } from '#core/diagnosis/memberDirectory';
 import { keysText, nameText, numberText, shortened } from '#report/messageText';
 import type { ReportFinding, ReportSection } from '#report/reportView';
@@ -55,7 +55,7 @@ function rateProblem(problem: DirectoryProblem | undefined): ReportFinding['leve
   if (problem === undefined) {
     return 'information';
   }
-  return preventsStart(problem) ? 'bad' : 'warning';
+  return directoryPreventsStart(problem) ? 'bad' : 'warning';
 }
 
 function verdictText(problem: DirectoryProblem | undefined): string {

@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import type { CodeArea } from '#core/diagnosis/codeAreas';
 import { currentRun } from '#core/diagnosis/diagnosedCluster';
-import { findVersion } from '#core/diagnosis/findingDetails';
+import { findMemberVersion } from '#core/diagnosis/findingDetails';
 import { shortened } from '#report/messageText';
 import { advisoryTexts } from '../health/checks/texts/consistencyTexts';
 import type { CauseText, Words } from './causeText';
@@ -24,7 +24,7 @@ export const endingTexts = {
     title: l10n.t(
       '{0} ends because of a known defect of etcd {1}',
       names,
-      shortened((member && findVersion(member)) ?? ''),
+      shortened((member && findMemberVersion(member)) ?? ''),
     ),
     remedy: l10n.t(
       'Read the issue: it says how to bring such a member back. Then upgrade all members to etcd {0} or later.',

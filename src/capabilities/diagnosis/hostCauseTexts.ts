@@ -6,14 +6,14 @@ import { shellWord } from '#core/base/shellQuoting';
 import { isOnlyVoter } from '#core/diagnosis/diagnosedCluster';
 import { compareAuthorities, refusedFlagsOf } from '#core/diagnosis/findingDetails';
 import { inferFlag, inferSetup } from '#core/diagnosis/inferSetup';
-import { flagOf, ownPeerUrl } from '#core/diagnosis/knownMember';
+import { memberFlag, ownPeerUrl } from '#core/diagnosis/knownMember';
 import { flagName } from '#core/diagnosis/settingsFile';
 import { suggestFlag } from '#core/diagnosis/suggestFlag';
 import { distributionOf } from '#core/nodes/distributions';
-import { writeCommands } from '#core/nodes/nodeScript';
+import { writeStepCommands } from '#core/nodes/nodeScript';
 import { setupPlaceholders } from '#core/nodes/nodeSetup';
 import { stepsOn } from '#core/nodes/nodeStep';
-import { hostOf } from '#core/nodes/urlParts';
+import { hostOfUrl } from '#core/nodes/urlParts';
 import { millisecondsText } from '#report/messageText';
 import type { CauseText, Words } from './causeText';
 import {
@@ -62,7 +62,7 @@ export const hostCauseTexts = {
     steps: each((node, member) => {
       const known = refusedFlagsOf(member, subject);
       const meant = suggestFlag(subject);
-      const corrected = meant ? [[meant, flagOf(member, subject ?? '') ?? '…'] as const] : [];
+      const corrected = meant ? [[meant, memberFlag(member, subject ?? '') ?? '…'] as const] : [];
       const gates = known.flatMap(({ replacement, isOff }) =>
         replacement?.startsWith('feature-gates=') ? [`${replacement.slice(14)}=${!isOff}`] : [],
       );
@@ -124,7 +124,7 @@ export const hostCauseTexts = {
       'Give the directory to the user that runs etcd. After a restore or a copy, it often belongs to root.',
     ),
     steps: each(node =>
-      writeCommands({ kind: 'grantData', node })
+      writeStepCommands({ kind: 'grantData', node })
         ? stepsOn(node, 'grantData', 'restart')
         : [{ kind: 'inspect', node, commands: [`ls -lanZR ${shellWord(node.dataDirectory)}`] }],
     ),
@@ -219,7 +219,7 @@ export const hostCauseTexts = {
         ? []
         : each((own, member) =>
             isDown
-              ? moveToNewAddress(cluster, member, subject ?? hostOf(own.peerUrl))
+              ? moveToNewAddress(cluster, member, subject ?? hostOfUrl(own.peerUrl))
               : [
                   ...withTools(own),
                   updatePeerUrl(cluster, member, { ...own, peerUrl: ownPeerUrl(member) ?? setupPlaceholders.peerUrl }),

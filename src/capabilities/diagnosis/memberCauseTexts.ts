@@ -3,9 +3,9 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '#core/base/shellQuoting';
 import { currentRun } from '#core/diagnosis/diagnosedCluster';
-import { defaultPeerUrl, findVersion } from '#core/diagnosis/findingDetails';
+import { defaultPeerUrl, findMemberVersion } from '#core/diagnosis/findingDetails';
 import { inferSetup } from '#core/diagnosis/inferSetup';
-import { idOf, type KnownMember, ownPeerUrl } from '#core/diagnosis/knownMember';
+import { type KnownMember, knownMemberId, ownPeerUrl } from '#core/diagnosis/knownMember';
 import { findExitLine } from '#core/diagnosis/memberRun';
 import { areOutvoted } from '#core/diagnosis/membership';
 import { distributionOf } from '#core/nodes/distributions';
@@ -107,7 +107,7 @@ export const memberCauseTexts = {
   'member-removed': ({ cluster, members, names, time }) => {
     const isListed = (member: KnownMember) =>
       othersOf(cluster, member).some(other =>
-        [...member.ids].some(id => id !== idOf(member) && currentRun(other)?.peerUrls.has(id)),
+        [...member.ids].some(id => id !== knownMemberId(member) && currentRun(other)?.peerUrls.has(id)),
       );
     const steps = members.flatMap(member => rejoin(cluster, member, isListed(member) ? 'added' : 'absent'));
     const removed = time
@@ -173,14 +173,16 @@ export const memberCauseTexts = {
     title: l10n.t('{0} was added as a learner, and has never started', names),
     meaning: l10n.t('etcd permits one learner, so it blocks every join.'),
     remedy: l10n.t('Unless its machine is joining right now, remove it.'),
-    commands: members.map(member => writeClusterCommand(cluster, `member remove ${shellWord(idOf(member) ?? '')}`)),
+    commands: members.map(member =>
+      writeClusterCommand(cluster, `member remove ${shellWord(knownMemberId(member) ?? '')}`),
+    ),
     plan: 'members',
   }),
   'node-reset': ({ cluster, names, members }) => ({
     title: l10n.t('{0} was reset: it has no manifest or unit of etcd, but is still a member', names),
     remedy: l10n.t('Remove its member. Then let the machine join again.'),
     commands: members.map(member =>
-      writeClusterCommand(cluster, `member remove ${shellWord(idOf(member) ?? member.name)}`),
+      writeClusterCommand(cluster, `member remove ${shellWord(knownMemberId(member) ?? member.name)}`),
     ),
     plan: 'members',
   }),
@@ -380,7 +382,7 @@ export const memberCauseTexts = {
   },
   'data-of-newer-release': ({ names, subject, members: [member] }) => ({
     title: l10n.t('{0} cannot start: its data was written by a newer release of etcd', names),
-    meaning: compareVersions(member && findVersion(member), subject),
+    meaning: compareVersions(member && findMemberVersion(member), subject),
     remedy: subject ? l10n.t('Run etcd {0} on it again.', subject) : l10n.t('Run the newer release on it again.'),
     danger: l10n.t('Do not empty the data directory to make the older release start.'),
   }),

@@ -13,7 +13,7 @@ import { type KnownMember, peerUrlOf } from '#core/diagnosis/knownMember';
 import { type MemberRun, maxExcerptLines } from '#core/diagnosis/memberRun';
 import { distributionOf } from '#core/nodes/distributions';
 import { setupPlaceholders } from '#core/nodes/nodeSetup';
-import { hostOf } from '#core/nodes/urlParts';
+import { hostOfUrl } from '#core/nodes/urlParts';
 import { namesOfMembers, writeClusterCommand } from './remedies';
 
 export interface NextRequest {
@@ -141,7 +141,7 @@ function requestNodes(cluster: DiagnosedCluster, open: readonly OpenFinding[]): 
   }
   const endpoints = cluster.files.flatMap(({ output }) => output?.endpoints ?? []).map(({ address }) => address);
   const called = open.flatMap(({ id, subject }) => (id === 'client-failed' && subject ? subject : []));
-  const addressed = [...endpoints, ...called].map(hostOf).filter(isHost);
+  const addressed = [...endpoints, ...called].map(hostOfUrl).filter(isHost);
   // A program that calls etcd on its own machine names that machine only in the prefix of syslog.
   const logging = cluster.files.flatMap(({ programs = [] }) => programs).flatMap(run => findSyslogHost(run) ?? []);
   const ofPrograms = addressed.length > 0 || inferSetup(cluster, undefined).system === 'other' ? addressed : logging;
@@ -161,7 +161,7 @@ function requestNodes(cluster: DiagnosedCluster, open: readonly OpenFinding[]): 
 
 function findHost(member: KnownMember): string {
   const ofSyslog = member.runs.map(findSyslogHost).find(Boolean);
-  const hosts = [member.node?.sshHost, member.silence?.file, hostOf(peerUrlOf(member)), ofSyslog];
+  const hosts = [member.node?.sshHost, member.silence?.file, hostOfUrl(peerUrlOf(member)), ofSyslog];
   return hosts.find(host => host !== undefined && isHost(host)) ?? '';
 }
 

@@ -1,10 +1,10 @@
 /** What is wrong without a known cause, what is only worth knowing, and what was not read. */
 
 import * as l10n from '@vscode/l10n';
-import type { UnreadReason } from '#core/diagnosis/diagnosticFile';
+import type { UnreadDiagnosticReason } from '#core/diagnosis/diagnosticFile';
 import { hasYear, minute, second } from '#core/diagnosis/evidence';
 import type { RemarkId, SymptomId } from '#core/diagnosis/finding';
-import type { Period } from '#core/diagnosis/memberRun';
+import type { RunPeriod } from '#core/diagnosis/memberRun';
 import { mergedSpans } from '#core/diagnosis/memberRun';
 import { distributionOf } from '#core/nodes/distributions';
 import { andMore, durationText, millisecondsText, nameText, shortened, textLanguage } from '#report/messageText';
@@ -185,7 +185,7 @@ function failedClientText({ reason, subject, quoted, node }: Words): OtherText {
 const maxPeriods = 5;
 
 /** Returns the times of the last periods as a sentence; nothing if they are unknown. */
-function periodsText(periods: readonly Period[] = []): string {
+function periodsText(periods: readonly RunPeriod[] = []): string {
   const timeText = (time: number) =>
     hasYear(time) ? dateTimeText(time, textLanguage) : new Date(time).toISOString().slice(5, 19).replace('T', ' ');
   const spans = periods
@@ -269,7 +269,7 @@ export const remarkTexts: Readonly<Record<RemarkId, (words: Words) => OtherText>
   }),
 };
 
-export function unreadText(reason: UnreadReason): string {
+export function unreadText(reason: UnreadDiagnosticReason): string {
   return {
     unknown: l10n.t('has nothing about etcd that etcdscope knows'),
     binary: l10n.t('is not text, or is compressed with something other than gzip or zip'),

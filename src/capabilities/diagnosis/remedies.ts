@@ -10,13 +10,13 @@ import type { Finding } from '#core/diagnosis/finding';
 import { lossesOfData } from '#core/diagnosis/finding';
 import { findUnusedDatabases } from '#core/diagnosis/findingDetails';
 import { inferEndpoint, inferFlag, inferSetup } from '#core/diagnosis/inferSetup';
-import { flagOf, idOf, initialClusterOf, type KnownMember, peerUrlOf } from '#core/diagnosis/knownMember';
+import { initialClusterOf, type KnownMember, knownMemberId, memberFlag, peerUrlOf } from '#core/diagnosis/knownMember';
 import { distributionOf, distributions } from '#core/nodes/distributions';
-import { writeCommands } from '#core/nodes/nodeScript';
+import { writeStepCommands } from '#core/nodes/nodeScript';
 import { type NodeSetup, setupPlaceholders } from '#core/nodes/nodeSetup';
 import { type CertificateRole, type NodeStep, stepsOn } from '#core/nodes/nodeStep';
 import type { Rejoin } from '#core/nodes/planRejoin';
-import { hostOf, peerPortOf } from '#core/nodes/urlParts';
+import { hostOfUrl, peerPortOfUrl } from '#core/nodes/urlParts';
 import { firstNames, nameText, shortened } from '#report/messageText';
 import { directoriesOf } from './directorySection';
 
@@ -67,14 +67,14 @@ export function locateMember(cluster: DiagnosedCluster, member: KnownMember): Om
   const others =
     listed.length > 0
       ? listed.map(each => ({
-          name: each.isNamed ? each.name : (idOf(each) ?? each.name),
+          name: each.isNamed ? each.name : (knownMemberId(each) ?? each.name),
           peerUrl: each.listedUrl ?? peerUrlOf(each) ?? '',
         }))
       : initialClusterOf(member).map(([name, peerUrl]) => ({ name, peerUrl }));
   return {
     node: inferSetup(cluster, member),
     // The ID in its own log can be that of a different cluster.
-    id: member.listed?.id ?? (member.ids.size === 1 ? idOf(member) : undefined),
+    id: member.listed?.id ?? (member.ids.size === 1 ? knownMemberId(member) : undefined),
     listedUrl: member.listedUrl,
     isServing: state === 'serving' || (state === 'down' ? false : undefined),
     through: listEndpoints(cluster, othersOf(cluster, member)),
@@ -100,7 +100,7 @@ export function withTools(node: NodeSetup): readonly NodeStep[] {
 /** Returns the steps that change the settings of a member, after keeping a copy. The value null removes its flag. */
 export function changeFlags(node: NodeSetup, flags: NodeStep<'setFlags'>['flags']): readonly NodeStep[] {
   const change: NodeStep = { kind: 'setFlags', node, flags };
-  const copy = writeCommands(change) ? stepsOn(node, 'prepare') : [];
+  const copy = writeStepCommands(change) ? stepsOn(node, 'prepare') : [];
   return Object.keys(flags).length > 0 ? [...copy, change, { kind: 'restart', node }] : [];
 }
 
@@ -258,7 +258,7 @@ export function renewCertificates(cluster: DiagnosedCluster): readonly NodeStep[
   return (cluster.members.length > 0 ? cluster.members : [undefined]).flatMap(member => {
     const node = inferSetup(cluster, member);
     const renewal: NodeStep = { kind: 'renewCertificates', node };
-    return writeCommands(renewal) ? renewal : reissue(cluster, member, 'server,peer');
+    return writeStepCommands(renewal) ? renewal : reissue(cluster, member, 'server,peer');
   });
 }
 
@@ -310,8 +310,8 @@ function freeSpaceOnEachNode(cluster: DiagnosedCluster, members: readonly KnownM
 
 /** Returns the host and the port at which the others reach a member. */
 export function peerAddressOf(member: KnownMember): readonly [host: string, port: number] {
-  const url = member.listedUrl ?? peerUrlOf(member) ?? flagOf(member, 'listen-peer-urls');
-  return [hostOf(url), peerPortOf(url)];
+  const url = member.listedUrl ?? peerUrlOf(member) ?? memberFlag(member, 'listen-peer-urls');
+  return [hostOfUrl(url), peerPortOfUrl(url)];
 }
 
 /**

@@ -8,7 +8,7 @@ import { peerUrlOf } from '#core/diagnosis/knownMember';
 import { readRunTime } from '#core/nodes/nodeStep';
 import { type EarlierRepair, isRepairUnfinished } from '#core/repair/earlierRepair';
 import { listMachines } from '#core/repair/machines';
-import { type Decisions, followAdvice, planCourse, type RepairAction } from '#core/repair/nextAction';
+import { followAdvice, planCourse, type RepairAction, type RepairDecisions } from '#core/repair/nextAction';
 import { observeCluster } from '#core/repair/observeCluster';
 import { isNameOf, isSamePeer, type ObservedCluster } from '#core/repair/observedCluster';
 import type { RepairRefusal } from '#core/repair/repairRefusal';
@@ -54,7 +54,7 @@ export function findRepairOffers(diagnosis: Diagnosis): RepairOffers {
   }
   const offers: RepairOffer[] = [];
   const conditions: string[] = [];
-  let decisions: Decisions | undefined = { gone: [], replace: [] };
+  let decisions: RepairDecisions | undefined = { gone: [], replace: [] };
   for (let count = 0; decisions && count <= maxDecisions; count++) {
     const { actions, end } = planCourse(cluster, decisions);
     if (actions.length > (offers.at(-1)?.actions.length ?? 0)) {

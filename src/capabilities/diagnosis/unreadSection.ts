@@ -4,8 +4,8 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { hasCode } from '#core/base/errors';
 import type { Diagnosis } from '#core/diagnosis/diagnose';
-import type { UnreadReason } from '#core/diagnosis/diagnosticFile';
-import { type Evidence, factIn } from '#core/diagnosis/evidence';
+import type { UnreadDiagnosticReason } from '#core/diagnosis/diagnosticFile';
+import { type Evidence, evidenceWithoutLine } from '#core/diagnosis/evidence';
 import { plainSentence } from '#report/errors/plainSentence';
 import { andMore, numberText, withoutControls } from '#report/messageText';
 import type { ReportSection } from '#report/reportView';
@@ -42,10 +42,10 @@ export function unreadLines({ unread: all, cluster }: Diagnosis): readonly strin
   const lines = listed
     .slice(0, maxUnread)
     .map(({ name, reason, error }) =>
-      `${placeText(factIn(name))} ${unreadText(reason)}. ${error ? reasonText(error) : ''}`.trim(),
+      `${placeText(evidenceWithoutLine(name))} ${unreadText(reason)}. ${error ? reasonText(error) : ''}`.trim(),
     );
   const unasked = cluster.files.flatMap(({ name, inquiry }) =>
-    inquiry?.error ? `${placeText(factIn(name))}: ${reasonText(inquiry.error)}` : [],
+    inquiry?.error ? `${placeText(evidenceWithoutLine(name))}: ${reasonText(inquiry.error)}` : [],
   );
   return presentItems([
     ...unasked,
@@ -56,7 +56,7 @@ export function unreadLines({ unread: all, cluster }: Diagnosis): readonly strin
   ]);
 }
 
-function isUnrelated(reason: UnreadReason): boolean {
+function isUnrelated(reason: UnreadDiagnosticReason): boolean {
   return reason === 'unknown' || reason === 'privateKey';
 }
 

@@ -1,7 +1,13 @@
 /** Adds the users of an audit log to writes, for histories, blame and deletions. */
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '#core/base/collections';
-import { type FoundUser, findUser, idOfEntry, idsOfKey, type SoughtWrite } from '#core/kubernetes/auditLog';
+import {
+  type AuditUser,
+  auditIdsOfKey,
+  findAuditUser,
+  idOfAuditEntry,
+  type SoughtWrite,
+} from '#core/kubernetes/auditLog';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { RunContext } from '../capability';
 
@@ -15,12 +21,12 @@ export async function usersOf(
   writes: readonly SoughtWrite[],
   etcdPrefixes: EtcdPrefixes,
   context: AuditContext,
-): Promise<readonly (FoundUser | undefined)[]> {
-  const ids = new Set(writes.flatMap(({ key }) => idsOfKey(key, etcdPrefixes)));
-  const entries = await context.auditLog?.read(entry => ids.has(idOfEntry(entry)), context);
+): Promise<readonly (AuditUser | undefined)[]> {
+  const ids = new Set(writes.flatMap(({ key }) => auditIdsOfKey(key, etcdPrefixes)));
+  const entries = await context.auditLog?.read(entry => ids.has(idOfAuditEntry(entry)), context);
   context.completeness?.omit(...auditGaps(context));
-  const byId = groupBy(entries ?? [], idOfEntry);
-  const users = entries ? writes.map(write => findUser(byId, write, etcdPrefixes)) : [];
+  const byId = groupBy(entries ?? [], idOfAuditEntry);
+  const users = entries ? writes.map(write => findAuditUser(byId, write, etcdPrefixes)) : [];
   // A request makes one change. If that has recorded its writer, a direct write just after it is not from the same
   // request.
   const taken = new Set(users.flatMap((user, at) => (writes[at]?.writer && user?.time) || []));

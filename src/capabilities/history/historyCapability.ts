@@ -4,8 +4,8 @@ import type { ShapeType } from '#core/base/shape';
 import { keyText } from '#core/keyspace/keyText';
 import type { HistoryEnd } from '#core/keyspace/liveHistory';
 import { readKey } from '#core/keyspace/readKey';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
-import type { FoundUser } from '#core/kubernetes/auditLog';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
+import type { AuditUser } from '#core/kubernetes/auditLog';
 import type { describeChange } from '#core/kubernetes/describeChange';
 import { objectOfKey } from '#core/kubernetes/registryObjects';
 import { buildTable, type TableColumn } from '#report/buildTable';
@@ -52,8 +52,8 @@ interface Write extends Partial<RevisionDetails> {
   readonly version: bigint;
   /** 0 without one. */
   readonly lease: bigint;
-  readonly time?: TimeSpan | undefined;
-  readonly user?: FoundUser | undefined;
+  readonly time?: RevisionTimeSpan | undefined;
+  readonly user?: AuditUser | undefined;
   /** What it has changed, in words. */
   readonly summary: string;
 }
@@ -307,7 +307,7 @@ function sectionsInTab({ writes, rows, statusWrites, fileNames }: History): read
   return sections;
 }
 
-function listColumns(spanText: (span: TimeSpan | undefined) => string): readonly TableColumn<Write>[] {
+function listColumns(spanText: (span: RevisionTimeSpan | undefined) => string): readonly TableColumn<Write>[] {
   return [
     {
       title: l10n.t('Revision'),

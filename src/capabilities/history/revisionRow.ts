@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { formatLeaseId } from '#core/base/keyValue';
 import type { KeyRevision } from '#core/keyspace/liveHistory';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
-import type { FoundUser } from '#core/kubernetes/auditLog';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
+import type { AuditUser } from '#core/kubernetes/auditLog';
 import type { ValueChange } from '#core/kubernetes/describeChange';
 import type { FieldChange } from '#core/kubernetes/fieldChange';
 import { isCompanion } from '#core/kubernetes/fieldChanges';
@@ -45,9 +45,9 @@ export interface RevisionRow extends ConnectionKey {
   /** Added by `readRevisionDetails`. */
   details?: RevisionDetails | undefined;
   /** When it was written, if that is known and the value does not show it. Added with the details. */
-  time?: TimeSpan | undefined;
+  time?: RevisionTimeSpan | undefined;
   /** Added with the details, if there is an audit log. */
-  user?: FoundUser | undefined;
+  user?: AuditUser | undefined;
 }
 
 /** Returns the rows of a history, newest first. */

@@ -1,6 +1,6 @@
 import { throwIfAborted } from '#core/base/errors';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { maxCreationDelay } from '#core/kubernetes/writeOrigin';
 import { timeOfRevision } from '../revisionTimes';
@@ -64,7 +64,7 @@ async function dropRestoredWriters(
 }
 
 /** Returns the time of a row: the recorded one, or else the estimate. */
-export function spanOf(row: RevisionRow): TimeSpan | undefined {
+export function spanOf(row: RevisionRow): RevisionTimeSpan | undefined {
   const exact = recordedTime(row);
   return exact === undefined ? row.time : { from: exact, to: exact };
 }

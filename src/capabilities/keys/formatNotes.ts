@@ -4,7 +4,7 @@ import { groupBy } from '#core/base/collections';
 import { throwIfAborted } from '#core/base/errors';
 import { yieldIfDue } from '#core/base/eventLoop';
 import type { CallOptions } from '#core/base/keyValue';
-import { delimitersFrom, parentOf } from '#core/keyspace/delimiters';
+import { delimitersFrom, parentByDelimiter } from '#core/keyspace/delimiters';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
@@ -36,7 +36,9 @@ export async function formatNotes(
   let directories = 0;
   let unchecked = 0;
   const plain = changes.filter(({ key, value }) => value && registryOfKey(key, reader.etcdPrefixes) === undefined);
-  for (const ofDirectory of groupBy(plain, ({ key }) => keyText(parentOf(key, delimitersFrom('/')))).values()) {
+  for (const ofDirectory of groupBy(plain, ({ key }) =>
+    keyText(parentByDelimiter(key, delimitersFrom('/'))),
+  ).values()) {
     let neighbors: readonly DecodedValue[] | undefined;
     for (const { key, before, value = emptyBytes } of ofDirectory) {
       await yieldIfDue();

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import { countKeys } from '#core/keyspace/countKeys';
-import { type InterruptedChange, writtenKeys } from '#core/writes/changeJournal';
+import { type InterruptedChange, writtenKeysOfJournal } from '#core/writes/changeJournal';
 import { keysText, numberText } from '#report/messageText';
 
 /** Returns how far a change came; undefined if it was complete. */
@@ -14,7 +14,7 @@ export async function interruptedProgress(store: EtcdReader, change: Interrupted
   if (!keys) {
     return '';
   }
-  const { length } = (await writtenKeys(store, change)).written;
+  const { length } = (await writtenKeysOfJournal(store, change)).written;
   if (length === count) {
     return undefined;
   }

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { keyText } from '#core/keyspace/keyText';
-import { isHeldByOther } from '#core/keyspace/locks';
+import { isLockHeldByOther } from '#core/keyspace/locks';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import type { MessageTypeOf } from '#core/kubernetes/messageType';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { type DesiredKey, type PlannedChange, planChanges } from '#core/writes/changePlan';
-import { ignoringStatus } from '#core/writes/concurrentChanges';
+import { rebaseIgnoringStatus } from '#core/writes/concurrentChanges';
 import { withIdentities } from '#core/writes/objectIdentities';
 import { type ReturningChanges, returningChanges } from '#core/writes/returningChanges';
 import { hasApiServer, isReadByApiServer } from '#core/writes/runningApiServers';
@@ -71,7 +71,7 @@ export async function keyWrites(
   const { configuration, store } = cluster;
   const all = await planChanges(store, desired, { signal });
   const formerLeases = new Map(desired.map(({ key, lease }) => [keyText(key), lease]));
-  const isHeld = ({ key, before }: PlannedChange) => isHeldByOther(before, formerLeases.get(keyText(key)));
+  const isHeld = ({ key, before }: PlannedChange) => isLockHeldByOther(before, formerLeases.get(keyText(key)));
   const held = all.changes.filter(isHeld).map(({ key }) => key);
   const omitsHeld = held.length > 0 && !overwriteLeased;
   const exact = omitsHeld ? { ...all, changes: all.changes.filter(change => !isHeld(change)) } : all;
@@ -131,7 +131,11 @@ export async function keyWrites(
     ...(await formatNotes(store, written, { signal })),
     ...(await hostNotes(changes, typeOf, store.etcdPrefixes)),
   ].filter(line => line !== undefined);
-  const applying = applyingPlan(cluster, { ...returning, changes, unchanged, rebase: ignoringStatus(codec) }, texts);
+  const applying = applyingPlan(
+    cluster,
+    { ...returning, changes, unchanged, rebase: rebaseIgnoringStatus(codec) },
+    texts,
+  );
   const change: KeyWrites = {
     effects: changes.map(({ key, before }) => ({ action: before ? 'overwrite' : 'create', key })),
     ...questionOf(configuration, {

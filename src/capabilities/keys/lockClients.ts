@@ -10,7 +10,7 @@ import { type CallOptions, formatLeaseId, type KeyValue } from '#core/base/keyVa
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { Lease } from '#core/etcd/leases';
 import { keyText } from '#core/keyspace/keyText';
-import { findLocks, isElection, type Lock } from '#core/keyspace/locks';
+import { findLocks, isElectionLock, type Lock } from '#core/keyspace/locks';
 import { isSecretByName } from '#core/kubernetes/secretObjects';
 import { holdsCredential, namesSecret } from '#core/kubernetes/shownValue';
 import { numberText, shortened } from '#report/messageText';
@@ -57,7 +57,7 @@ export async function readLocks(
   const holders = await readClients(source, keys, { signal: options.signal });
   const held = locks.flatMap((lock, index) => {
     const holder = holders[index];
-    return holder ? [{ lock, holder, isElection: isElection(lock, holder.keyValue.value) }] : [];
+    return holder ? [{ lock, holder, isElection: isElectionLock(lock, holder.keyValue.value) }] : [];
   });
   return { locks: held, isPartial };
 }

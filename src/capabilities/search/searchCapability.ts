@@ -10,7 +10,7 @@ import { searchKeys } from '#core/keyspace/searchKeys';
 import { hasOpaque } from '#core/kubernetes/opaqueText';
 import { hasSecretInThread } from '#core/kubernetes/textThread';
 import type { FoundLine } from '#core/kubernetes/valueQuery';
-import { type ConditionProblem, fieldQueryOrProblem, type ValueQuery } from '#core/kubernetes/valueQuery';
+import { type FieldQueryProblem, fieldQueryOrProblem, type ValueQuery } from '#core/kubernetes/valueQuery';
 import { prefixFromInput } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
 import type { ReportSection, ReportView } from '#report/reportView';
@@ -146,7 +146,7 @@ async function withoutSecretLines(reader: KeyspaceReader, matches: readonly Matc
 }
 
 function queryOf({ text, in: place, regex, matchCase = false }: Input): ValueQuery {
-  const query: ValueQuery | ConditionProblem =
+  const query: ValueQuery | FieldQueryProblem =
     place === 'fields'
       ? fieldQueryOrProblem(text)
       : { kind: regex ? 'regularExpression' : 'text', text, isCaseSensitive: matchCase };

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import type { ValuesProgress } from '#core/inspection/searchValues';
+import type { SearchValuesProgress } from '#core/inspection/searchValues';
 import { compressedObjectsText } from '#report/compressedTexts';
 import { quoted } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
 
 /** The numbers of values that a search has omitted, by the reason, with the first of their keys. */
 export type Unsearched = Pick<
-  ValuesProgress,
+  SearchValuesProgress,
   'locked' | 'compressed' | 'withoutValue' | 'skipped' | 'skippedKeys' | 'notText' | 'notTextKeys'
 >;
 

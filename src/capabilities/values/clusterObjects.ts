@@ -4,7 +4,7 @@ import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
 import { getOrCreate } from '#core/base/collections';
 import { throwIfUnexpected } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
-import { delimitersFrom, parentOf } from '#core/keyspace/delimiters';
+import { delimitersFrom, parentByDelimiter } from '#core/keyspace/delimiters';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { readKey } from '#core/keyspace/readKey';
 import { decodeValue } from '#core/kubernetes/decodeValue';
@@ -34,7 +34,7 @@ export async function readNeighbors(
   key: Uint8Array,
 ): Promise<readonly Uint8Array[]> {
   const delimiters = delimitersFrom('/');
-  let directory = parentOf(key, delimiters);
+  let directory = parentByDelimiter(key, delimiters);
   // The keys at the top belong to different programs.
   for (let level = 0; reader && level < maxLevels && directory.length > 1; level++) {
     const found = await unlessUnreadable(() => reader.range({ ...prefixRange(directory), limit: maxNeighbors }));
@@ -42,7 +42,7 @@ export async function readNeighbors(
     if (!found || others.length > 0) {
       return others.map(({ value }) => value);
     }
-    directory = parentOf(directory, delimiters);
+    directory = parentByDelimiter(directory, delimiters);
   }
   return [];
 }

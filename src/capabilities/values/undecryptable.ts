@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { equalBytes } from '#core/base/bytes';
 import { findLeftovers, type LeftoverOptions } from '#core/inspection/findLeftovers';
 import type { Leftover, LeftoverReport } from '#core/inspection/leftoverReport';
-import { readPages } from '#core/writes/keyPages';
+import { readKeyPages } from '#core/writes/keyPages';
 import { counted } from '#report/foundObjects';
 import type { AtRest } from '../encryption/shared/atRestValues';
 import type { Source } from '../source';
@@ -27,7 +27,7 @@ export async function findLeftoversIn(
   }
   const keys: Uint8Array[] = [];
   const keyNames = new Set<string>();
-  for await (const page of readPages(
+  for await (const page of readKeyPages(
     reader,
     encrypted.keys.map(key => ({ key })),
     { signal },

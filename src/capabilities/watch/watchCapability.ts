@@ -6,9 +6,9 @@ import { type KeyRange, prefixRange } from '#core/base/keyRange';
 import { laterRevision } from '#core/base/keyValue';
 import { count, type Shape, type ShapeType } from '#core/base/shape';
 import type { WatchEvent, WatchUpdate } from '#core/etcd/watchKeys';
-import { settleAsFact } from '#core/health/healthFacts';
+import { settleAsFact } from '#core/health/fact';
 import { keyText } from '#core/keyspace/keyText';
-import { commonParts } from '#core/keyspace/readableKeyspace';
+import { commonReadableParts } from '#core/keyspace/readableKeyspace';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
 import { maxCreationDelay } from '#core/kubernetes/writeOrigin';
 import { buildTable, type TableColumn } from '#report/buildTable';
@@ -134,7 +134,7 @@ async function findPermittedRanges(
 ): Promise<readonly KeyRange[]> {
   // If the permissions cannot be read, as without a quorum, the watch itself finds out.
   const { value: parts } = await settleAsFact(readable.parts({ signal }));
-  const permitted = commonParts(range, [parts]);
+  const permitted = commonReadableParts(range, [parts]);
   if (!permitted) {
     return [range];
   }

@@ -30,7 +30,7 @@ export function latin1FromBytes(bytes: Uint8Array): string {
 }
 
 /** Pairs bytes with a view of the same memory. */
-export function withView(bytes: Uint8Array): { readonly bytes: Uint8Array; readonly view: DataView } {
+export function bytesWithView(bytes: Uint8Array): { readonly bytes: Uint8Array; readonly view: DataView } {
   return { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length) };
 }
 

@@ -65,6 +65,6 @@ export function crc32cOf(sum: number, view: DataView, start: number, end: number
 }
 
 /** Returns what identifies a value that is not kept. */
-export function digestOf(value: Uint8Array | string): string {
+export function digestOfValue(value: Uint8Array | string): string {
   return createHash('sha256').update(value).digest('base64');
 }

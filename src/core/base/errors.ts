@@ -132,7 +132,7 @@ export class EtcdscopeError<Code extends ErrorCode = ErrorCode> extends Error {
   constructor(code: Code, facts: NoInfer<ErrorFacts<Code>> = {}, { cause }: { readonly cause?: unknown } = {}) {
     super(
       describe(code, facts),
-      cause === undefined ? {} : { cause: isEtcdscopeError(cause) ? cause : withoutMessage(cause) },
+      cause === undefined ? {} : { cause: isEtcdscopeError(cause) ? cause : errorWithoutMessage(cause) },
     );
     this.code = code;
     this.facts = facts;
@@ -156,7 +156,7 @@ const frame = /^ {4}at .*?([\w.-]{1,80}\.[cm]?[jt]s:\d+:\d+)\)?$/gm;
  * accessed, and where it was thrown. The message is dropped, because it can quote what was read: that of `JSON.parse`
  * repeats its input.
  */
-export function withoutMessage(error: unknown): Error {
+export function errorWithoutMessage(error: unknown): Error {
   const { name, code, syscall, path, stack }: Partial<NodeJS.ErrnoException> =
     error instanceof Error ? error : { name: typeof error };
   const message = [code, syscall && path].filter(Boolean).join(' ');
@@ -171,11 +171,12 @@ export function withoutMessage(error: unknown): Error {
 }
 
 /**
- * Returns the text of an error for the log: of ours its code and facts, of others what {@link withoutMessage} keeps.
+ * Returns the text of an error for the log: of ours its code and facts, of others what {@link errorWithoutMessage}
+ * keeps.
  */
 export function describeError(error: unknown): string {
   if (!isEtcdscopeError(error)) {
-    return withoutMessage(error).stack ?? '';
+    return errorWithoutMessage(error).stack ?? '';
   }
   return error.cause === undefined ? error.message : `${error.message}, caused by ${describeError(error.cause)}`;
 }

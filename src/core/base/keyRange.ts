@@ -2,6 +2,7 @@
  * Ranges of keys. They are half-open byte ranges, as in etcd's RangeRequest (etcd-io/etcd,
  * api/etcdserverpb/rpc.proto).
  */
+import { compareBytes, equalBytes } from './bytes';
 
 /**
  * One key, or the half-open range [key, rangeEnd). The single byte 0 as `rangeEnd` means "to the end of the keyspace".
@@ -44,4 +45,21 @@ export function nextKey(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);
   return next;
+}
+
+/** Returns true if `key` is below the end of a range. */
+export function isBeforeRangeEnd(key: Uint8Array, rangeEnd: Uint8Array): boolean {
+  return equalBytes(rangeEnd, endOfKeyspace) || compareBytes(key, rangeEnd) < 0;
+}
+
+/** Returns true if a range contains a key. A range without an end contains only its first key. */
+export function isInRange(key: Uint8Array, range: KeyRange): boolean {
+  return range.rangeEnd === undefined
+    ? equalBytes(key, range.key)
+    : compareBytes(key, range.key) >= 0 && isBeforeRangeEnd(key, range.rangeEnd);
+}
+
+/** Returns true if a range that ends at `end` ends at or after one that ends at `rangeEnd`. */
+export function reachesRangeEnd(end: Uint8Array, rangeEnd: Uint8Array): boolean {
+  return equalBytes(end, endOfKeyspace) || !isBeforeRangeEnd(end, rangeEnd);
 }

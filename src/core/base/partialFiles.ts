@@ -30,11 +30,14 @@ export function partialPath(path: string): string {
 
 /**
  * Deletes incomplete files when this process ends, unless the result is removed before. If the process is killed,
- * {@link removeLeftFiles} deletes them.
+ * {@link removeLeftPartialFiles} deletes them.
  * @param paths from {@link partialPath}. Call this before they are created.
  * @param list The folder that notes them. Defaults to one that all processes of the user share.
  */
-export async function removeWithProcess(paths: readonly string[], list = sharedFolder('partial')): Promise<Note> {
+export async function removePartialFilesAtExit(
+  paths: readonly string[],
+  list = sharedFolder('partial'),
+): Promise<Note> {
   const atExit = removeAtExit(paths);
   // A full disk in the home folder must not prevent anyone from saving a snapshot elsewhere.
   const note = await writeNote(list, { at: Date.now(), paths: paths.map(path => resolve(path)) }).catch(
@@ -52,7 +55,7 @@ export async function removeWithProcess(paths: readonly string[], list = sharedF
  * Deletes the incomplete files of processes that were killed. Never touches those of a running process.
  * @returns the paths that ended processes did not write, whether they deleted their incomplete files themselves or not.
  */
-export async function removeLeftFiles(list = sharedFolder('partial')): Promise<readonly string[]> {
+export async function removeLeftPartialFiles(list = sharedFolder('partial')): Promise<readonly string[]> {
   const unwritten = new Set<string>();
   for await (const { content, take } of leftNotes(list)) {
     // Several windows can start at once, and only one is to report it.
@@ -120,7 +123,7 @@ export async function checkReplaceable(path: string): Promise<void> {
 export async function replacePrivateFile(path: string, bytes: Uint8Array | AsyncIterable<Uint8Array>): Promise<void> {
   await checkReplaceable(path);
   const partial = partialPath(path);
-  const cleanup = await removeWithProcess([partial]);
+  const cleanup = await removePartialFilesAtExit([partial]);
   try {
     const file = await createPrivateFile(partial);
     await pipeline(bytes instanceof Uint8Array ? [bytes] : bytes, file.createWriteStream());

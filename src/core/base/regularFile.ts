@@ -127,7 +127,7 @@ function regular(stats: Stats): Stats {
 }
 
 /** Adds the purpose of the file to an error. */
-export async function withPurpose<T>(file: string, reading: Promise<T>): Promise<T> {
+export async function withFilePurpose<T>(file: string, reading: Promise<T>): Promise<T> {
   try {
     return await reading;
   } catch (error) {

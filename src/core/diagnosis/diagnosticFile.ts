@@ -5,7 +5,14 @@ import type { Inquiry } from './liveAnswer';
 import type { PortAnswer } from './probePort';
 
 /** Why something was not read. `unknown`: it was read, but has nothing of etcd. */
-export type UnreadReason = 'unknown' | 'binary' | 'link' | 'privateKey' | 'unreadable' | 'tooMany' | 'snapshot';
+export type UnreadDiagnosticReason =
+  | 'unknown'
+  | 'binary'
+  | 'link'
+  | 'privateKey'
+  | 'unreadable'
+  | 'tooMany'
+  | 'snapshot';
 
 /** `name` is the path as the user knows it, with `/` between its segments. Its folders say whose file it is. */
 export type DiagnosticFile = { readonly name: string } & (
@@ -21,5 +28,5 @@ export type DiagnosticFile = { readonly name: string } & (
   /** A machine from which ssh got no packet. */
   | { readonly kind: 'silentHost'; readonly message: string }
   /** `error` is an `EtcdscopeError` that says more. */
-  | { readonly kind: 'unread'; readonly reason: UnreadReason; readonly error?: unknown }
+  | { readonly kind: 'unread'; readonly reason: UnreadDiagnosticReason; readonly error?: unknown }
 );

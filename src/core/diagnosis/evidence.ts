@@ -56,6 +56,6 @@ export function elapsedBetween(from: number, to: number): number {
 }
 
 /** Returns evidence that is no line: a whole file, or the answer of a member. */
-export function factIn(file: string, text = ''): Evidence {
+export function evidenceWithoutLine(file: string, text = ''): Evidence {
   return { file, line: 0, text, time: 0 };
 }

@@ -5,7 +5,7 @@ import type { DiagnosedCluster } from './diagnosedCluster';
 import type { Evidence } from './evidence';
 import type { Fault, Reason } from './internal/logs/reasons';
 import type { KnownMember } from './knownMember';
-import type { Period } from './memberRun';
+import type { RunPeriod } from './memberRun';
 import type { ProgramMessageId } from './programMessages';
 
 /** What is wrong first, as opposed to what follows from it. */
@@ -107,7 +107,7 @@ export interface Finding<Id extends string = CauseId> {
   /** When it happened, or when a certificate expires, in milliseconds since 1970. */
   readonly time?: number | undefined;
   /** When trouble that has ended took place. */
-  readonly periods?: readonly Period[];
+  readonly periods?: readonly RunPeriod[];
   /** The message of a program around etcd that it is based on, which has its own text. */
   readonly message?: ProgramMessageId;
   /** Why a client has failed. */
@@ -188,7 +188,7 @@ const obstacles =
   /^(?:manifest-(?:duplicate|invalid)|cert-|ca-differs|disk-f|data-dir-(?:not|read|perm)|unknown-flag|env-shadows|invalid-flags|listen-name|port-in-use|settings-|probe-port|data-of-newer|v2-data)/;
 
 /** @param exception Causes that do not count. */
-export function hasObstacle(causes: readonly Finding[], member: KnownMember, exception?: RegExp): boolean {
+export function findingHasObstacle(causes: readonly Finding[], member: KnownMember, exception?: RegExp): boolean {
   const isObstacle = (id: CauseId) => obstacles.test(id) || (id === 'address-changed' && !member.answer);
   return causes.some(({ id, members }) => members.includes(member) && isObstacle(id) && !exception?.test(id));
 }

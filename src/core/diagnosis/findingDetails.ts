@@ -30,7 +30,7 @@ export function findSlowestRequests(
 export const defaultPeerUrl = 'http://localhost:2380';
 
 /** Returns the release that a member runs, such as `3.6.2`: by its answer, its last start, or its image. */
-export function findVersion({ answer, runs, files }: KnownMember): string | undefined {
+export function findMemberVersion({ answer, runs, files }: KnownMember): string | undefined {
   const ofImage = files.find(({ settings }) => settings?.version)?.settings?.version;
   return answer?.version ?? (runs.at(-1)?.version || ofImage);
 }

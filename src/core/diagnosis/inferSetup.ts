@@ -7,10 +7,10 @@ import { presentItems } from '../base/collections';
 import { assumeSetup, distributionOf, identifySystem, recognizeSystem } from '../nodes/distributions';
 import type { ClientFiles, NodeSetup } from '../nodes/nodeSetup';
 import { setupPlaceholders } from '../nodes/nodeSetup';
-import { hostOf } from '../nodes/urlParts';
+import { hostOfUrl } from '../nodes/urlParts';
 import type { DiagnosedCluster } from './diagnosedCluster';
 import type { KnownMember } from './knownMember';
-import { flagOf, peerUrlOf } from './knownMember';
+import { memberFlag, peerUrlOf } from './knownMember';
 import { signalsOf } from './memberRun';
 
 /** Returns what is known of a member, or else of the first other one. */
@@ -29,7 +29,7 @@ export function inferFlag(
   member: KnownMember | undefined,
   name: string,
 ): string | undefined {
-  return findAmong(cluster, member, each => flagOf(each, name));
+  return findAmong(cluster, member, each => memberFlag(each, name));
 }
 
 /** @param member Undefined for any member. */
@@ -54,12 +54,12 @@ export function inferSetup(cluster: DiagnosedCluster, member: KnownMember | unde
 
 /** Returns the client URL of a member. If it is unknown, it probably has the scheme and the port of the others. */
 export function inferEndpoint(cluster: DiagnosedCluster, member: KnownMember): string | undefined {
-  const host = hostOf(peerUrlOf(member));
+  const host = hostOfUrl(peerUrlOf(member));
   const pattern =
     inferFlag(cluster, member, 'advertise-client-urls')?.split(',')[0] ??
     assumeSetup(chooseSystem(cluster, member)).endpoint;
   const similar = host && pattern.replace(/\/\/.*(?=:\d+$)/, () => `//${host.includes(':') ? `[${host}]` : host}`);
-  return flagOf(member, 'advertise-client-urls')?.split(',')[0] || member.listed?.clientUrl || similar || undefined;
+  return memberFlag(member, 'advertise-client-urls')?.split(',')[0] || member.listed?.clientUrl || similar || undefined;
 }
 
 /**
@@ -71,7 +71,7 @@ function inferHost({ members }: DiagnosedCluster, member: KnownMember): string {
   const isLogged = runs.some(({ origin, program }) => origin === name && (program !== 'container' || isIP(name)));
   const isOneOfSeveral = members.some(other => other !== member && other.runs.length + other.files.length > 0);
   const isHost =
-    node || isLogged || (isNamed && !/^(?:default|etcd)$/.test(name)) || name === hostOf(peerUrlOf(member));
+    node || isLogged || (isNamed && !/^(?:default|etcd)$/.test(name)) || name === hostOfUrl(peerUrlOf(member));
   return isHost || isOneOfSeveral ? name : '';
 }
 
@@ -87,8 +87,8 @@ function inferSystem(member: KnownMember): NodeSetup['system'] | undefined {
   return (
     (member.node && identifySystem(member.node)) ??
     recognizeSystem({
-      dataDirectory: flagOf(member, 'data-dir') ?? '',
-      certificateFile: flagOf(member, 'cert-file') ?? '',
+      dataDirectory: memberFlag(member, 'data-dir') ?? '',
+      certificateFile: memberFlag(member, 'cert-file') ?? '',
       programs,
       hasUnit: programs.includes('etcd') || member.files.some(({ settings }) => settings?.kind === 'unit'),
     })

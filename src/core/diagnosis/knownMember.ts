@@ -5,12 +5,12 @@ import type { NodeProfile } from '../nodes/nodeProfile';
 import type { FoundCertificate } from './certificateFile';
 import { certificateOf } from './certificateFile';
 import type { Evidence } from './evidence';
-import { factIn } from './evidence';
+import { evidenceWithoutLine } from './evidence';
 import type { ListedMember } from './internal/files/pastedOutput';
 import type { ReadFile } from './internal/readDiagnostics';
 import type { Inquiry, LiveAnswer } from './liveAnswer';
 import type { MemberRun } from './memberRun';
-import { isLiteral } from './settingsFile';
+import { isLiteralSetting } from './settingsFile';
 
 export interface KnownMember {
   /** Its name, or else what is known of it: a folder, a host or an ID. It is hostile text. */
@@ -41,30 +41,30 @@ export interface KnownMember {
 export const maxMembers = 40;
 
 /** Returns a setting of a member: from the probe of its node, from its last start, or else from its files. */
-export function flagOf({ runs, files, node }: KnownMember, name: string): string | undefined {
+export function memberFlag({ runs, files, node }: KnownMember, name: string): string | undefined {
   const written = files
     .flatMap(({ settings }) => settings?.settings ?? [])
-    .find(each => each.name === name && isLiteral(each.value));
+    .find(each => each.name === name && isLiteralSetting(each.value));
   const earlier = runs.findLast(({ flags }) => flags.has(name));
   return node?.flags.get(name) ?? runs.at(-1)?.flags.get(name) ?? written?.value ?? earlier?.flags.get(name);
 }
 
 /** Returns the peer URL that a member is started with. */
 export function ownPeerUrl(member: KnownMember): string | undefined {
-  return flagOf(member, 'initial-advertise-peer-urls')?.split(',')[0];
+  return memberFlag(member, 'initial-advertise-peer-urls')?.split(',')[0];
 }
 
 export function peerUrlOf(member: KnownMember): string | undefined {
   return ownPeerUrl(member) ?? member.listedUrl ?? initialClusterOf(member).find(([name]) => name === member.name)?.[1];
 }
 
-export function idOf({ runs, ids, listed }: KnownMember): string | undefined {
+export function knownMemberId({ runs, ids, listed }: KnownMember): string | undefined {
   return listed?.id ?? runs.findLast(({ id }) => id)?.id ?? [...ids].at(-1);
 }
 
 /** Returns what the probe has found at a path of the node of a member. */
 export function factOnNode({ node }: KnownMember, path: string, text = ''): Evidence {
-  return factIn(`${node?.folder.slice(0, -1)}${path}`, text);
+  return evidenceWithoutLine(`${node?.folder.slice(0, -1)}${path}`, text);
 }
 
 /**
@@ -81,7 +81,7 @@ export function certificatesOf(member: KnownMember): readonly FoundCertificate[]
       ? [certificateOf(port.certificate, port.side === 'peer' ? 'peer' : 'server', name)]
       : certificates,
   );
-  const used = ['cert-file', 'peer-cert-file'].flatMap(flag => flagOf(member, flag)?.split('/').at(-1) ?? []);
+  const used = ['cert-file', 'peer-cert-file'].flatMap(flag => memberFlag(member, flag)?.split('/').at(-1) ?? []);
   const isUsed = ({ evidence }: FoundCertificate) =>
     evidence.line === 0 || used.some(name => evidence.file.endsWith(`/${name}`));
   // A certificate beside the one that the settings name is not the server's.
@@ -91,7 +91,7 @@ export function certificatesOf(member: KnownMember): readonly FoundCertificate[]
 
 /** Returns the entries of `--initial-cluster`. */
 export function initialClusterOf(member: KnownMember): readonly (readonly [name: string, url: string])[] {
-  return parseInitialCluster(flagOf(member, 'initial-cluster'));
+  return parseInitialCluster(memberFlag(member, 'initial-cluster'));
 }
 
 export function parseInitialCluster(value = ''): readonly (readonly [name: string, url: string])[] {

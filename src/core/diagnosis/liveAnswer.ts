@@ -6,12 +6,12 @@ import { throwIfUnexpected } from '../base/errors';
 import { prefixRange } from '../base/keyRange';
 import type { CallOptions } from '../base/keyValue';
 import type { EtcdReader } from '../etcd/etcdReader';
+import { settleAsFact } from '../health/fact';
 import type { HashFacts } from '../health/healthFacts';
-import { settleAsFact } from '../health/healthFacts';
 import { statusAlarms } from '../health/statusAlarms';
-import { withoutUsers } from '../kubernetes/hideCredentials';
+import { withoutUrlCredentials } from '../kubernetes/hideCredentials';
 import type { Evidence } from './evidence';
-import { factIn } from './evidence';
+import { evidenceWithoutLine } from './evidence';
 import type { ListedMember } from './internal/files/pastedOutput';
 
 export interface LiveAnswer {
@@ -25,7 +25,7 @@ export interface LiveAnswer {
   readonly alarms: readonly string[];
   /** The members that an alarm CORRUPT names. */
   readonly corruptedIds: readonly string[];
-  /** Both are set if it was compared with other members. See `ComparedData`. */
+  /** Both are set if it was compared with other members. See `ComparedMemberData`. */
   readonly hash?: HashFacts | undefined;
   readonly isBehind?: boolean | undefined;
   readonly databaseBytes: number;
@@ -87,7 +87,7 @@ export async function readLiveAnswer(
     `revision=${revision}`,
     ...(alarms.length > 0 ? [`alarms=${alarms}`, `dbSize=${status.databaseSize}`] : []),
   ]);
-  const evidence = factIn(name, facts.filter(Boolean).join(' '));
+  const evidence = evidenceWithoutLine(name, facts.filter(Boolean).join(' '));
   return {
     id: memberId.toString(16),
     clusterId: clusterId.toString(16),
@@ -101,8 +101,8 @@ export async function readLiveAnswer(
     members: (members ?? []).map(({ id, peerUrls: [peerUrl = ''], clientUrls: [clientUrl = ''], ...rest }) => ({
       ...rest,
       id: id.toString(16),
-      peerUrl: withoutUsers(peerUrl),
-      clientUrl: withoutUsers(clientUrl),
+      peerUrl: withoutUrlCredentials(peerUrl),
+      clientUrl: withoutUrlCredentials(clientUrl),
       evidence,
     })),
     lacksKubernetes: prefixes.length > 0 && keys?.every(each => each.count === 0) === true,

@@ -31,7 +31,7 @@ export interface DataDirectory {
 }
 
 /** Returns true if etcd ends with this problem. */
-export function preventsStart(problem: DirectoryProblem | undefined): boolean {
+export function directoryPreventsStart(problem: DirectoryProblem | undefined): boolean {
   return problem !== undefined && problem !== 'logMissing' && problem !== 'logEndsEarly';
 }
 

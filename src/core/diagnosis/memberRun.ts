@@ -34,7 +34,7 @@ export type SignalKind =
 export const maxExcerptLines = 30;
 
 /** All values are in milliseconds; times are since 1970, or 0 if unknown. */
-export interface Period {
+export interface RunPeriod {
   from: number;
   to: number;
   /** The slowest request or sync, and the slowest sync. */
@@ -42,7 +42,7 @@ export interface Period {
   longestSync?: number;
 }
 
-export interface SlowPeriod extends Required<Period> {
+export interface SlowPeriod extends Required<RunPeriod> {
   count: number;
   worst?: Evidence;
   worstSync?: Evidence;

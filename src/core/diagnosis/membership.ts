@@ -3,7 +3,7 @@
  * other.
  */
 import { groupBy } from '../base/collections';
-import type { ComparedData, Divergence } from '../health/memberState';
+import type { ComparedMemberData, Divergence } from '../health/memberState';
 import { doesMajorityAgree, findDivergedMembers, isMajority } from '../health/memberState';
 import type { DiagnosedCluster } from './diagnosedCluster';
 import type { KnownMember } from './knownMember';
@@ -25,7 +25,10 @@ export function findMemberList(cluster: DiagnosedCluster): LiveAnswer | undefine
 }
 
 /** Without a current member list, every member counts as listed. */
-export function findListing(cluster: DiagnosedCluster, { listed }: KnownMember): 'voter' | 'learner' | 'unlisted' {
+export function findMembershipListing(
+  cluster: DiagnosedCluster,
+  { listed }: KnownMember,
+): 'voter' | 'learner' | 'unlisted' {
   const list = findMemberList(cluster);
   if (list && !(listed && list.members.includes(listed))) {
     return 'unlisted';
@@ -41,7 +44,7 @@ export function isRelated(cluster: DiagnosedCluster, member: KnownMember): boole
   ];
   const names = (from: KnownMember, to: KnownMember) => listPeerUrls(from).includes(peerUrlOf(to) ?? '');
   return cluster.members.some(
-    other => findListing(cluster, other) !== 'unlisted' && (names(member, other) || names(other, member)),
+    other => findMembershipListing(cluster, other) !== 'unlisted' && (names(member, other) || names(other, member)),
   );
 }
 
@@ -59,7 +62,7 @@ export function findDifferentData(cluster: DiagnosedCluster): ReadonlyMap<KnownM
     return new Map();
   }
   const separate = cluster.members.filter(member => member.answer && isSplitOff(member.answer, list));
-  const compared = new Map<KnownMember, ComparedData>();
+  const compared = new Map<KnownMember, ComparedMemberData>();
   for (const member of cluster.members) {
     const { answer, listed } = member;
     if (listed && list.members.includes(listed) && !separate.includes(member)) {

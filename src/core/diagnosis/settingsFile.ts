@@ -29,7 +29,7 @@ const maxLine = 8000;
 const maxEvidenceCharacters = 300;
 
 /** Returns false for an empty value, and for one that a shell, systemd or Kubernetes expands. */
-export function isLiteral(value: string): boolean {
+export function isLiteralSetting(value: string): boolean {
   return value !== '' && !/[$%{]/.test(value);
 }
 

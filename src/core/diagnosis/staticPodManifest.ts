@@ -46,7 +46,7 @@ export function findMount({ pod }: StaticPod, path: string) {
 }
 
 /** Returns the path on the node for one in the first container; undefined if no volume of the node has it. */
-export function findHostPath(manifest: StaticPod, path: string): string | undefined {
+export function findStaticPodHostPath(manifest: StaticPod, path: string): string | undefined {
   const mount = findMount(manifest, path);
   const volume = mount && listAt(manifest.pod, 'spec', 'volumes').find(each => textAt(each, 'name') === mount.name);
   const source = textAt(volume, 'hostPath', 'path')?.replace(/\/$/, '');

@@ -23,7 +23,7 @@ const tagBytes = 16;
  * Returns the password in `K10CA-HASH::USER:PASSWORD`, or a short token itself; undefined for a text that looks like
  * neither.
  */
-export function parseToken(text: string): string | undefined {
+export function parseBootstrapToken(text: string): string | undefined {
   const [, ofLong, short] = /^(?:K10(?:[\da-f]{64})?::[^:\s]*:(.+)|([^\s{[:]{8,256}))$/.exec(text.trim()) ?? [];
   return ofLong ?? short;
 }

@@ -10,7 +10,7 @@ import type {
   KmsProvider,
   LocalProvider,
 } from './encryptionConfiguration';
-import { allKeyNames, EncryptionKey, hasKey, isLocalProvider, kmsDefaults } from './encryptionConfiguration';
+import { allKeyNames, EncryptionKey, isLocalProvider, kmsDefaults, providerHasKey } from './encryptionConfiguration';
 import type { LocalProviderKind } from './localProviders';
 import { localProviderKinds, localProviders } from './localProviders';
 
@@ -186,7 +186,7 @@ export function withFirstKey(
   { provider: kind, keyName }: { readonly provider?: string; readonly keyName: string },
 ): EncryptionConfiguration {
   const has = (provider: EncryptionProvider) =>
-    (kind === undefined || provider.kind === kind) && hasKey(provider, keyName);
+    (kind === undefined || provider.kind === kind) && providerHasKey(provider, keyName);
   return {
     entries: entries.map(entry => {
       const chosen = entry.providers.find(has);

@@ -134,7 +134,7 @@ export function keyNamesOf(provider: EncryptionProvider): readonly string[] {
 }
 
 /** Returns true if a provider has a key of this name, or is the plugin of this name. */
-export function hasKey(provider: EncryptionProvider, keyName: string): boolean {
+export function providerHasKey(provider: EncryptionProvider, keyName: string): boolean {
   return keyNamesOf(provider).includes(keyName);
 }
 

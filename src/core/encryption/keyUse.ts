@@ -61,7 +61,7 @@ export interface EarlierWrite extends Pick<KeyUse, 'resource' | 'provider' | 've
 
 export interface TallyOptions {
   readonly configuration: EncryptionConfiguration;
-  /** The names of the new key, see `namesOfKey`. */
+  /** The names of the new key, see `namesOfRolloutKey`. */
   readonly newKeys: readonly string[];
   /** The prefixes below which API servers store their objects; by default the usual ones. */
   readonly registries?: readonly string[];

@@ -2,7 +2,7 @@
 
 import { configurationText, withFirstKey } from './createEncryptionConfiguration';
 import type { ConfigurationEntry, EncryptionConfiguration, EncryptionProvider } from './encryptionConfiguration';
-import { hasKey, isLocalProvider } from './encryptionConfiguration';
+import { isLocalProvider, providerHasKey } from './encryptionConfiguration';
 
 /**
  * What a file means for a new key (kubernetes.io, "Encrypting Confidential Data at Rest": rotate a decryption key).
@@ -15,7 +15,7 @@ export type RolloutStage = 'read' | 'write' | 'only';
  * Returns the names that a key has in the entries of a file. A plugin has a name of its own in each entry, because an
  * API server refuses two with the same name, but everywhere the same socket.
  */
-export function namesOfKey({ entries }: EncryptionConfiguration, keyName: string): readonly string[] {
+export function namesOfRolloutKey({ entries }: EncryptionConfiguration, keyName: string): readonly string[] {
   const plugins = entries.flatMap(({ providers }) => providers.filter(provider => provider.kind === 'kms'));
   const named = plugins.find(({ name }) => name === keyName);
   const same = plugins.filter(({ endpoint }) => endpoint === named?.endpoint).map(({ name }) => name);
@@ -27,7 +27,7 @@ export function namesOfKey({ entries }: EncryptionConfiguration, keyName: string
  * @returns undefined if no entry has it.
  */
 export function rolloutStage(configuration: EncryptionConfiguration, keyName: string): RolloutStage | undefined {
-  const names = namesOfKey(configuration, keyName);
+  const names = namesOfRolloutKey(configuration, keyName);
   const stages = configuration.entries.flatMap(entry => stageOfEntry(entry, names) ?? []);
   return (['read', 'write', 'only'] as const).find(stage => stages.includes(stage));
 }
@@ -38,7 +38,7 @@ export function rolloutStage(configuration: EncryptionConfiguration, keyName: st
  * resources that also have the key.
  */
 export function nextRolloutFile(configuration: EncryptionConfiguration, keyName: string): string {
-  const names = namesOfKey(configuration, keyName);
+  const names = namesOfRolloutKey(configuration, keyName);
   if (rolloutStage(configuration, keyName) === 'read') {
     return configurationText(names.reduce((changed, name) => withFirstKey(changed, { keyName: name }), configuration));
   }
@@ -56,7 +56,7 @@ export function nextRolloutFile(configuration: EncryptionConfiguration, keyName:
 }
 
 function stageOfEntry({ providers }: ConfigurationEntry, names: readonly string[]): RolloutStage | undefined {
-  const hasNew = (provider: EncryptionProvider) => names.some(name => hasKey(provider, name));
+  const hasNew = (provider: EncryptionProvider) => names.some(name => providerHasKey(provider, name));
   const [first, ...others] = providers;
   if (!first || !providers.some(hasNew)) {
     return undefined;

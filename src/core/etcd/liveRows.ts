@@ -44,16 +44,16 @@ export interface RowChange<Cells> {
 }
 
 /** Why keys are not watched: the server refuses it, they are written too often, or they would need too many watches. */
-export type PollReason = 'refused' | 'flood' | 'tooManyRanges';
+export type RowsPollReason = 'refused' | 'flood' | 'tooManyRanges';
 
 /** How current the rows are. `readAt` is when they were last known to be current, in milliseconds since 1970. */
-export type Freshness =
+export type RowsFreshness =
   /** The first read has not ended, so rows are missing. */
   | { readonly kind: 'reading' }
   /** The rows are those of a file or of an earlier revision. */
   | { readonly kind: 'fixed' }
   | { readonly kind: 'live' }
-  | { readonly kind: 'polled'; readonly readAt: number; readonly reason: PollReason }
+  | { readonly kind: 'polled'; readonly readAt: number; readonly reason: RowsPollReason }
   /** Without an error, the rows are paused. Without a time, the first read has not ended. */
   | { readonly kind: 'stale'; readonly readAt: number | undefined; readonly error?: unknown };
 
@@ -105,7 +105,7 @@ export class LiveRows<Cells> implements Disposable {
   private pendingChanges: RowChange<Cells>[] = [];
   private run: AbortController | undefined;
   private readAt: number | undefined;
-  private state: Freshness = { kind: 'reading' };
+  private state: RowsFreshness = { kind: 'reading' };
   private currentRevision = 0n;
   private hasMoreKeys = false;
 
@@ -120,7 +120,7 @@ export class LiveRows<Cells> implements Disposable {
     return this.known;
   }
 
-  get freshness(): Freshness {
+  get freshness(): RowsFreshness {
     return this.state;
   }
 
@@ -352,7 +352,7 @@ export class LiveRows<Cells> implements Disposable {
     }
   }
 
-  private publish(freshness: Freshness): void {
+  private publish(freshness: RowsFreshness): void {
     const changes = this.pendingChanges;
     this.pendingChanges = [];
     this.state = freshness;
@@ -366,5 +366,5 @@ interface Watching {
   /** When the next one may start, in milliseconds since 1970. */
   dueAt: number;
   /** Undefined if the next one is expected to work. */
-  reason: PollReason | undefined;
+  reason: RowsPollReason | undefined;
 }

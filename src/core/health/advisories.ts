@@ -1,17 +1,12 @@
-/** The releases of etcd, and the known defects of each. */
+/** The known defects of the releases of etcd. */
+import type { EtcdRelease } from './etcdReleases';
+import { compareEtcdReleases, parseEtcdRelease } from './etcdReleases';
 
 /**
  * The date on which this list was last compared with etcd's changelogs and security advisories. Update it whenever you
  * check the list, even if you add nothing.
  */
 export const advisoriesCheckedOn = '2026-12-17';
-
-/** The newest release of each maintained minor release on that date. */
-export const newestReleases: readonly Release[] = [
-  [3, 7, 4],
-  [3, 6, 17],
-  [3, 5, 36],
-];
 
 export interface Advisory {
   /** The public identifier, or a name of our own if there is none. */
@@ -132,46 +127,15 @@ export const advisories: readonly Advisory[] = [
   },
 ];
 
-export function isAffected(release: Release, { affected }: Advisory): boolean {
+export function isAffectedByAdvisory(release: EtcdRelease, { affected }: Advisory): boolean {
   return affected.some(range => {
-    const [first, last] = range.split('-').map(parseRelease);
+    const [first, last] = range.split('-').map(parseEtcdRelease);
     return (
       first !== undefined &&
       release[0] === first[0] &&
       release[1] === first[1] &&
-      compareReleases(release, first) >= 0 &&
-      (last === undefined || compareReleases(release, last) <= 0)
+      compareEtcdReleases(release, first) >= 0 &&
+      (last === undefined || compareEtcdReleases(release, last) <= 0)
     );
   });
 }
-
-export type Release = readonly [major: number, minor: number, patch: number];
-
-/** Returns undefined if the string is not a version. Ignores everything after a hyphen or a plus sign. */
-export function parseRelease(text: string): Release | undefined {
-  const match = /^v?(\d{1,4})\.(\d{1,4})\.(\d{1,4})(?:[-+].*)?$/.exec(text);
-  return match ? [Number(match[1]), Number(match[2]), Number(match[3])] : undefined;
-}
-
-/** Distributions add suffixes of their own, such as `-k3s1`, to regular releases. */
-export function isPrerelease(version: string): boolean {
-  return /^v?[\d.]+-(alpha|beta|rc|pre)/.test(version);
-}
-
-/**
- * Returns true for a minor release that came out after this list was checked. Nothing good or bad is known about it.
- */
-export function isUnknownRelease([major, minor]: Release): boolean {
-  return newestReleases.every(known => compareReleases([major, minor, 0], known) > 0);
-}
-
-export function compareReleases(a: Release, b: Release): number {
-  return a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
-}
-
-/**
- * The project maintains the current and the previous minor release (https://etcd.io/docs/v3.6/op-guide/versioning/). In
- * 2026, with 3.7 current, 3.5 still receives fixes (3.5.36 in November); the last release of 3.4 was 3.4.45 in June.
- */
-export const oldestMaintained: Release = [3, 5, 0];
-export const oldestTolerated: Release = [3, 4, 0];

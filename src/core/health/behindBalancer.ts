@@ -1,5 +1,5 @@
+import { notAskedFact } from './fact';
 import type { MemberFacts } from './healthFacts';
-import { notAskedFact } from './healthFacts';
 
 /**
  * Corrects why members did not answer, if one was reached only through a load balancer. This machine is then outside

@@ -1,5 +1,5 @@
 /** What the rule of a check returns. It is plain data, as described in `healthReport.ts`. */
-import type { Problem } from './healthFacts';
+import type { Problem } from './fact';
 import type { MemberState } from './memberState';
 
 export type CheckStatus = 'ok' | 'warning' | 'critical' | 'unknown';
@@ -20,11 +20,11 @@ export type CheckTheme =
  */
 export type HealthArea = 'operation' | 'security';
 
-export type Unit = 'milliseconds' | 'seconds' | 'days' | 'bytes' | 'share' | 'count' | 'perHour';
+export type CheckUnit = 'milliseconds' | 'seconds' | 'days' | 'bytes' | 'share' | 'count' | 'perHour';
 
 /** The values beyond which a check reports a warning or a critical status. */
-export interface Limit {
-  readonly unit: Unit;
+export interface CheckLimit {
+  readonly unit: CheckUnit;
   /** Which values are bad: `above` means those greater than the limit, `below` those less than it. */
   readonly bad: 'above' | 'below';
   readonly warning?: number;
@@ -32,8 +32,8 @@ export interface Limit {
 }
 
 /** An amount up to which a check is `ok`, regardless of its threshold. */
-export interface Allowance {
-  readonly unit: Unit;
+export interface CheckAllowance {
+  readonly unit: CheckUnit;
   readonly value: number;
 }
 
@@ -69,9 +69,9 @@ export interface CheckResult<Measures> {
   /** Absent if nothing could be measured; `problem` then contains the reason. */
   readonly measured?: Measures;
   /** Absent if the check has no numeric limit. */
-  readonly threshold?: Limit;
+  readonly threshold?: CheckLimit;
   /** For example 100 MiB: a large share of a smaller amount is not a problem. */
-  readonly allowance?: Allowance;
+  readonly allowance?: CheckAllowance;
   /** One finding per member, in the order of the members; absent if the check concerns the cluster as a whole. */
   readonly members?: readonly MemberFinding[];
   /** Why the status is unknown. */

@@ -2,7 +2,7 @@
  * Answers questions about a check by its id, such as its area and its urgency, so that no caller needs a list of ids.
  */
 import type { Evaluation, HealthArea } from './checkResult';
-import { isProblem } from './gradeStatus';
+import { isProblemStatus } from './gradeStatus';
 import type { CheckId, CheckMeasures, CheckOf, HealthCheck } from './healthReport';
 import type { AnyCheck } from './internal/checks/checkList';
 import { checkList } from './internal/checks/checkList';
@@ -23,7 +23,7 @@ export function areaOfCheck(id: CheckId): HealthArea {
 }
 
 /** Returns true if the findings of a check do not affect whether etcd works or keeps its data. */
-export function isAboutExposure(id: CheckId): boolean {
+export function isCheckAboutExposure(id: CheckId): boolean {
   const check = findCheck(id);
   return check.area === 'security' && check.isAboutExposure;
 }
@@ -35,7 +35,7 @@ export function alwaysThreatensService(id: CheckId): boolean {
 
 /** Returns true if a result is a problem that affects all clients now. */
 export function isThreatToService<Id extends CheckId>({ id, status, measured }: CheckOf<Id>): boolean {
-  if (!isProblem(status)) {
+  if (!isProblemStatus(status)) {
     return false;
   }
   const { threatensService } = findCheck(id);

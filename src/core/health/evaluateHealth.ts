@@ -2,7 +2,7 @@
 
 import type { CheckStatus, HealthArea } from './checkResult';
 import { areaOfCheck, findCheck, labelResult } from './checkTraits';
-import { isProblem } from './gradeStatus';
+import { isProblemStatus } from './gradeStatus';
 import type { HealthFacts } from './healthFacts';
 import type { HealthCheck, HealthReport } from './healthReport';
 import { checkList } from './internal/checks/checkList';
@@ -34,13 +34,15 @@ function keepFindings(
 }
 
 function isLasting({ id, status }: HealthCheck): boolean {
-  return isProblem(status) && findCheck(id).isLasting;
+  return isProblemStatus(status) && findCheck(id).isLasting;
 }
 
 function isUndecided(finding: HealthCheck, result: HealthCheck | undefined, facts: HealthFacts): boolean {
-  const concerned = (finding.members ?? []).filter(({ status }) => isProblem(status)).map(({ memberId }) => memberId);
+  const concerned = (finding.members ?? [])
+    .filter(({ status }) => isProblemStatus(status))
+    .map(({ memberId }) => memberId);
   const areRemoved = concerned.length > 0 && facts.memberList.value?.every(({ id }) => !concerned.includes(hex(id)));
-  if (areRemoved || isProblem(result?.status)) {
+  if (areRemoved || isProblemStatus(result?.status)) {
     return false;
   }
   if (!result && finding.measured && 'objects' in finding.measured) {

@@ -5,8 +5,8 @@ import type { MemberCallOptions } from '../base/timers';
 import type { MemberReader } from '../etcd/memberAccess';
 import type { HttpAnswer } from '../etcd/memberStatus';
 import type { DeadlineOptions } from './deadline';
-import type { Fact } from './healthFacts';
-import { notAskedFact, settleAsFact } from './healthFacts';
+import type { Fact } from './fact';
+import { notAskedFact, settleAsFact } from './fact';
 
 export interface MetricsRequest extends DeadlineOptions {
   /** 0n if it is unknown. */

@@ -187,7 +187,10 @@ function isOfKind({ key, value, isValueMissing }: KeyValue, kind: string): boole
  * @returns undefined for a store without any keys: an API server may be about to use it.
  * @throws any error of the reader.
  */
-export async function hasKubernetes(reader: KeyspaceReader, found: readonly string[]): Promise<boolean | undefined> {
+export async function hasKubernetesRegistry(
+  reader: KeyspaceReader,
+  found: readonly string[],
+): Promise<boolean | undefined> {
   const [all, ...usual] = await reader.ranges(
     ['', ...registryPrefixes.map(prefix => `${prefix}/`)].map(prefix => ({
       ...prefixRange(bytesFromText(prefix)),

@@ -1,5 +1,5 @@
 /** Grades facts, and combines the statuses of several findings. */
-import type { CheckStatus, Limit } from './checkResult';
+import type { CheckLimit, CheckStatus } from './checkResult';
 import type { MemberFacts, QuorumFacts } from './healthFacts';
 import { hasProvenQuorum } from './quorum';
 
@@ -15,7 +15,7 @@ export function worseStatus(a: CheckStatus, b: CheckStatus): CheckStatus {
 }
 
 /** Compares a value with its limit. A value equal to the limit does not exceed it. */
-export function grade(value: number, { bad, warning, critical }: Limit): CheckStatus {
+export function grade(value: number, { bad, warning, critical }: CheckLimit): CheckStatus {
   const isBeyond = (limit: number | undefined) =>
     limit !== undefined && (bad === 'above' ? value > limit : value < limit);
   if (isBeyond(critical)) {
@@ -48,11 +48,11 @@ export function failedMemberStatus(members: readonly MemberFacts[]): 'warning' |
  * A single member tolerates no failures. An even number of members tolerates no more failures than one member fewer,
  * but has one more member that can fail.
  */
-export function memberCountStatus({ voters }: QuorumFacts, limit: Limit): CheckStatus {
+export function memberCountStatus({ voters }: QuorumFacts, limit: CheckLimit): CheckStatus {
   const status = grade(voters, limit);
   return status === 'ok' && voters % 2 === 0 ? 'warning' : status;
 }
 
-export function isProblem(status: CheckStatus | undefined): boolean {
+export function isProblemStatus(status: CheckStatus | undefined): boolean {
   return status === 'warning' || status === 'critical';
 }

@@ -3,8 +3,9 @@
 import { bytesFromText } from '../base/bytes';
 import type { KeyspaceHash } from '../etcd/memberStatus';
 import type { DeadlineOptions } from './deadline';
-import type { ConsistencyFacts, Fact, HashFacts, MemberFacts, RevisionGap } from './healthFacts';
-import { knownFact, notAskedFact, settleAsFact } from './healthFacts';
+import type { Fact } from './fact';
+import { knownFact, notAskedFact, settleAsFact } from './fact';
+import type { ConsistencyFacts, HashFacts, MemberFacts, RevisionGap } from './healthFacts';
 import { leaderOf } from './quorum';
 
 /** A member's status, or the reason why it has none; further answers are pending. */

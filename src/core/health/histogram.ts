@@ -55,7 +55,7 @@ export function countObservations({ counts }: Histogram): number {
  * histogram_quantile, which assumes an even distribution within a bucket. If the result is beyond the last finite
  * bound, returns that bound as a minimum. Undefined without observations.
  */
-export function quantile(histogram: Histogram, share: number): number | undefined {
+export function histogramQuantile(histogram: Histogram, share: number): number | undefined {
   const { bounds, counts } = histogram;
   const all = countObservations(histogram);
   if (all === 0 || bounds.length === 0) {

@@ -1,8 +1,10 @@
 /**
  * Turns the answers of the members into their states. Health and Members take every judgment about a member from here.
  */
-import type { ClusterFacts, HealthFacts, MemberFacts, Problem } from './healthFacts';
-import type { ComparedData, MemberObservation, MemberState } from './memberState';
+
+import type { Problem } from './fact';
+import type { ClusterFacts, HealthFacts, MemberFacts } from './healthFacts';
+import type { ComparedMemberData, MemberObservation, MemberState } from './memberState';
 import { areMembersHealthy, decideMemberState, doesMajorityAgree, findDivergedMembers } from './memberState';
 import { hasProvenQuorum, wasNotAsked } from './quorum';
 
@@ -43,7 +45,7 @@ function findDiverged(facts: Facts) {
     const wasCompared = !isLearner && status.value?.leader === leader && linearizableRead.value !== undefined;
     return wasCompared ? false : undefined;
   };
-  const compare = (member: MemberFacts): ComparedData => ({
+  const compare = (member: MemberFacts): ComparedMemberData => ({
     hash: member.hash?.value,
     isBehind: isBehind(member),
     isLearner: member.isLearner,
@@ -61,7 +63,7 @@ function classifyAnswer(member: MemberFacts, all: readonly MemberFacts[]): Membe
     const isBehindBalancer = member.status.problem?.facts.reason === 'behindBalancer';
     return wasNotAsked(member) && (isBehindBalancer || isConnectedToPeers(member, all) !== false) ? 'notAsked' : 'none';
   }
-  const code = readProblemOf(member)?.code;
+  const code = findMemberReadProblem(member)?.code;
   if (code === undefined) {
     return 'serves';
   }
@@ -69,7 +71,11 @@ function classifyAnswer(member: MemberFacts, all: readonly MemberFacts[]): Membe
 }
 
 /** Returns why a member serves no reads; undefined if it does. A learner rejects linearizable ones by design. */
-export function readProblemOf({ isLearner, linearizableRead, serializableRead }: MemberFacts): Problem | undefined {
+export function findMemberReadProblem({
+  isLearner,
+  linearizableRead,
+  serializableRead,
+}: MemberFacts): Problem | undefined {
   if (!isLearner || linearizableRead.problem?.code !== 'call.unsupported') {
     return linearizableRead.problem;
   }

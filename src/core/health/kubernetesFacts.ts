@@ -11,8 +11,9 @@ import type { LevelChild } from '../keyspace/levelChild';
 import { readRangesInBatches } from '../keyspace/limitedReader';
 import { listLevel } from '../keyspace/listLevel';
 import { describeRegistryKey, registryPrefixes, resourceNameOf, usualDirectories } from '../kubernetes/registryPath';
+import type { Fact } from './fact';
 import { findRegistries } from './findRegistries';
-import type { Fact, HealthFacts, KubernetesFacts, ResourceFacts } from './healthFacts';
+import type { HealthFacts, KubernetesFacts, ResourceFacts } from './healthFacts';
 import type { Directory, SamplingOptions } from './internal/kubernetes/sampling';
 import { isSecrets, readsAtOnce, Sampling } from './internal/kubernetes/sampling';
 

@@ -9,9 +9,10 @@ import type { EtcdReader } from '../etcd/etcdReader';
 import { currentRevision } from '../keyspace/readKey';
 import { collectMembers } from './collectMembers';
 import { Deadline } from './deadline';
+import type { Fact, Problem } from './fact';
+import { notAskedFact, settleAsFact } from './fact';
 import { fetchMetrics } from './fetchMetrics';
-import type { Fact, MemberFacts, Problem } from './healthFacts';
-import { notAskedFact, settleAsFact } from './healthFacts';
+import type { MemberFacts } from './healthFacts';
 import type { LoadCounters, MemberCounters, MethodCounters } from './internal/metrics/loadCounters';
 import { readLoadCounters } from './internal/metrics/loadCounters';
 
@@ -33,7 +34,7 @@ export interface MemberLoad {
   readonly load: Fact<MeasuredLoad | 'restarted'>;
 }
 
-export interface WrittenKeys {
+export interface WriteLoad {
   /** The keys, with the most writes first. */
   readonly keys: readonly { readonly key: Uint8Array; readonly writes: number; readonly bytes: number }[];
   readonly writes: number;
@@ -43,7 +44,7 @@ export interface WrittenKeys {
 
 export interface ClusterLoad {
   readonly members: readonly MemberLoad[];
-  readonly written: Fact<WrittenKeys>;
+  readonly written: Fact<WriteLoad>;
   /** Set if the member list is unknown, so that `members` has only those of the connection's endpoints. */
   readonly listProblem?: Problem | undefined;
 }
@@ -143,7 +144,7 @@ const listedKeys = 10;
  * Counts the writes since a revision. They are read from the history afterwards, because a watch during the measurement
  * would add to the measured bytes.
  */
-async function writtenSince(store: EtcdReader, from: bigint, outer?: AbortSignal): Promise<WrittenKeys> {
+async function writtenSince(store: EtcdReader, from: bigint, outer?: AbortSignal): Promise<WriteLoad> {
   const last = await currentRevision(store, { signal: outer });
   const counts = new Map<string, { key: Uint8Array; writes: number; bytes: number }>();
   const ended = new AbortController();

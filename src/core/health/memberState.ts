@@ -95,7 +95,7 @@ export function isMajority(votes: number, voters: number): boolean {
 }
 
 /** What one member has reported when all were compared. */
-export interface ComparedData {
+export interface ComparedMemberData {
   readonly hash: HashFacts | undefined;
   /** Whether it was below the others in a `RevisionGap`; undefined if it was not compared, or if there is none. */
   readonly isBehind: boolean | undefined;
@@ -111,7 +111,7 @@ export interface ComparedData {
  * @param voters The number of voting members, also those that have not answered.
  */
 export function findDivergedMembers<Member>(
-  compared: ReadonlyMap<Member, ComparedData>,
+  compared: ReadonlyMap<Member, ComparedMemberData>,
   voters: number,
 ): ReadonlyMap<Member, Divergence> {
   const all = [...compared].map(([member, data]) => ({ member, ...data }));
@@ -149,7 +149,7 @@ export function findDivergedMembers<Member>(
  * @param voters The number of voting members, also those that have not answered.
  */
 export function doesMajorityAgree(
-  others: readonly Pick<ComparedData, 'hash'>[],
+  others: readonly Pick<ComparedMemberData, 'hash'>[],
   divergences: readonly Divergence[],
   voters: number,
 ): boolean {

@@ -1,4 +1,4 @@
-import type { Limit } from './checkResult';
+import type { CheckLimit } from './checkResult';
 import { grade } from './gradeStatus';
 
 /**
@@ -17,7 +17,7 @@ const minSlowReads = 2;
  * leader that stops for moments delays all of them, while its own reads are fast: it answers the ones that arrive while
  * it runs. A machine that is far away would make the leader's reads slow, too.
  */
-export function isLeaderSlow(leader: Latencies, followers: readonly Latencies[], limit: Limit): boolean {
+export function isLeaderSlow(leader: Latencies, followers: readonly Latencies[], limit: CheckLimit): boolean {
   const slow = (latencies: Latencies) => latencies.filter(latency => grade(latency, limit) !== 'ok').length;
   const slowEverywhere = Math.min(...followers.map(slow));
   const needed = Math.min(minSlowReads, Math.max(1, ...followers.map(({ length }) => length)));

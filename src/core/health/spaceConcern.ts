@@ -1,7 +1,7 @@
 /** The worst finding about space, for views that show no whole report. */
 
 import { labelResult } from './checkTraits';
-import { isProblem } from './gradeStatus';
+import { isProblemStatus } from './gradeStatus';
 import type { ClusterFacts, HealthFacts } from './healthFacts';
 import type { HealthCheck } from './healthReport';
 import type { AnyCheck } from './internal/checks/checkList';
@@ -19,12 +19,12 @@ export function spaceConcern(facts: HealthFacts, more: readonly AnyCheck[] = [])
     .filter(check => check.theme === 'space' && check.judgesDatabaseSize);
   const found = [...checks, ...more]
     .flatMap(check => labelResult(check, check.evaluate(facts, defaultThresholds)) ?? [])
-    .filter(({ status }) => isProblem(status));
+    .filter(({ status }) => isProblemStatus(status));
   return found.find(({ status }) => status === 'critical') ?? found[0];
 }
 
 /** As {@link spaceConcern}, for a view that has only asked the members. */
 export function quotaConcern(facts: ClusterFacts): HealthCheck | undefined {
   const check = labelResult(quotaUse, quotaUseOf(facts, defaultThresholds.quotaUse));
-  return isProblem(check?.status) ? check : undefined;
+  return isProblemStatus(check?.status) ? check : undefined;
 }

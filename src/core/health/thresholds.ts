@@ -1,5 +1,5 @@
 /** The limits by which the checks grade a cluster. */
-import type { Limit } from './checkResult';
+import type { CheckLimit } from './checkResult';
 
 const mebibyte = 1024 ** 2;
 const gibibyte = 1024 ** 3;
@@ -54,14 +54,14 @@ export const defaultThresholds = {
   /** Bytes. etcd rejects requests over 1.5 MiB. */
   largeObjects: { unit: 'bytes', bad: 'above', warning: mebibyte },
   largestResource: { unit: 'share', bad: 'above', warning: 0.8 },
-} as const satisfies Readonly<Record<string, Limit>>;
+} as const satisfies Readonly<Record<string, CheckLimit>>;
 
 export type ThresholdName = keyof typeof defaultThresholds;
 /** The warning and critical limits of the health checks. Each limit has its own unit. */
-export type HealthThresholds = Readonly<Record<ThresholdName, Limit>>;
+export type HealthThresholds = Readonly<Record<ThresholdName, CheckLimit>>;
 /** The parts of a limit that settings can change: the numbers, not their meaning. */
 export type ThresholdChanges = {
-  readonly [Name in ThresholdName]?: Pick<Partial<Limit>, 'warning' | 'critical'>;
+  readonly [Name in ThresholdName]?: Pick<Partial<CheckLimit>, 'warning' | 'critical'>;
 };
 
 /** Returns the default limits with the changed numbers. */

@@ -25,7 +25,7 @@ export function isStoppedController({ action, object, existsAgain }: Change['cau
 }
 
 /** Returns true for what is alarming whatever has followed from it. */
-export function isAlarming({ cause, size, times }: Pick<Change, 'cause' | 'size' | 'times'>): boolean {
+export function isAlarmingChange({ cause, size, times }: Pick<Change, 'cause' | 'size' | 'times'>): boolean {
   const { action, object, writer = '', isRecorded, neededBy } = cause;
   if (action === 'flood' && systemWriter.test(writer)) {
     // Kubernetes reports each outage with many Events.

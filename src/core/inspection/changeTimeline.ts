@@ -1,6 +1,6 @@
 /** The result of What Changed, as data. `src/report/whatChangedTexts.ts` puts it into words. */
-import type { ReadWrites, Write, WriteSpan } from '../keyspace/writeHistory';
-import type { AuditLog, FoundUser } from '../kubernetes/auditLog';
+import type { HistoryWrite, ReadWrites, WriteSpan } from '../keyspace/writeHistory';
+import type { AuditLog, AuditUser } from '../kubernetes/auditLog';
 import type { FieldChange } from '../kubernetes/fieldChange';
 
 export interface TimelineOptions extends WriteSpan {
@@ -46,7 +46,7 @@ export interface TimelineOptions extends WriteSpan {
 }
 
 export type CauseAction =
-  | Write['action']
+  | HistoryWrite['action']
   /** Only the annotation of `kubectl rollout restart` was set. */
   | 'restarted'
   /** An object is referred to and does not exist. The history that would show its deletion is gone. */
@@ -86,7 +86,7 @@ export interface TimelineCause {
   readonly writer?: string | undefined;
   /** If two states are compared: the manager of all changed fields. If they differ, each field names its own. */
   readonly managers?: readonly string[] | undefined;
-  readonly user?: FoundUser | undefined;
+  readonly user?: AuditUser | undefined;
   /** The changed fields. They never contain a value of a Secret. */
   readonly fields: readonly FieldChange[];
   readonly omittedFields?: number | undefined;
@@ -114,7 +114,7 @@ export interface TimelineEffect {
   readonly names?: readonly string[];
   /** A kind such as `Pod`; empty for keys outside of Kubernetes. */
   readonly kind: string;
-  readonly action: Write['action'] | 'recovered';
+  readonly action: HistoryWrite['action'] | 'recovered';
   readonly count: number;
   /**
    * `follows`: an owner, a node, a namespace or a definition connects it to the change. `alongside`: the same was done
@@ -201,7 +201,7 @@ export type EdgeType =
   | 'managedBy'
   | 'near';
 
-export interface PathStep {
+export interface TimelinePathStep {
   readonly from: TimelineObject;
   /**
    * `writtenFor` leads from the write of a controller to the change that it has carried out. `writtenAfter` only infers
@@ -222,9 +222,9 @@ export const evidenceClasses = ['named', 'fitting', 'related', 'nearby'] as cons
 export type EvidenceClass = (typeof evidenceClasses)[number];
 
 /** The role of a change in the problems of the timeline. All of these are inferred: etcd records no causes. */
-export type Role = 'likely' | 'possible' | 'trigger' | 'repair' | 'before';
+export type TimelineRole = 'likely' | 'possible' | 'trigger' | 'repair' | 'before';
 
-export type TimelineWrite = Pick<Write, 'key' | 'revision' | 'action'>;
+export type TimelineWrite = Pick<HistoryWrite, 'key' | 'revision' | 'action'>;
 
 export interface TimelineLine {
   /** When it began, in milliseconds since 1970; absent if unknown. */
@@ -243,10 +243,10 @@ export interface TimelineLine {
   readonly cause: TimelineCause;
   /** How often the cause happened. */
   readonly times: number;
-  readonly role?: Role | undefined;
+  readonly role?: TimelineRole | undefined;
   /** For a cause: the path to it from the first of its problems, and the changed field that fits. */
   readonly evidence?: EvidenceClass | undefined;
-  readonly path?: readonly PathStep[] | undefined;
+  readonly path?: readonly TimelinePathStep[] | undefined;
   readonly field?: FieldChange | undefined;
   /** Set if `path` leads through a different problem, from which its own problems follow. */
   readonly through?: TimelineProblem | undefined;

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { mkdir, rename, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { partialPath, removeWithProcess } from '../base/partialFiles';
+import { partialPath, removePartialFilesAtExit } from '../base/partialFiles';
 import { createPrivateFile } from '../base/regularFile';
 import { pathFromKey } from '../keyspace/keyPath';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
 import { renderInThread } from '../kubernetes/textThread';
 import { decodeContent } from '../kubernetes/unpackValue';
-import type { ReadOptions } from './inspect';
+import type { InspectionReadOptions } from './inspect';
 import { readPages } from './inspect';
 
 /** The maximum length of a name in bytes is 255 on common file systems. A suffix and a file extension come after it. */
@@ -31,12 +31,16 @@ const maxAttempts = 100;
  * @returns the number of files.
  * @throws EtcdscopeError as `inspect` does, and the errors of Node.js.
  */
-export async function exportFolder(reader: KeyspaceReader, folder: string, options: ReadOptions = {}): Promise<number> {
+export async function exportFolder(
+  reader: KeyspaceReader,
+  folder: string,
+  options: InspectionReadOptions = {},
+): Promise<number> {
   // Fails if the name is taken, or cannot be used.
   await mkdir(folder);
   await rmdir(folder);
   const partial = partialPath(folder);
-  const cleanup = await removeWithProcess([partial]);
+  const cleanup = await removePartialFilesAtExit([partial]);
   try {
     await mkdir(partial, { mode: 0o700 });
     const files = await writeFiles(reader, partial, options);
@@ -53,7 +57,7 @@ export async function exportFolder(reader: KeyspaceReader, folder: string, optio
 async function writeFiles(
   reader: KeyspaceReader,
   folder: string,
-  { decrypt, onProgress, ...options }: ReadOptions,
+  { decrypt, onProgress, ...options }: InspectionReadOptions,
 ): Promise<number> {
   const folders = new Folders(folder);
   let files = 0;

@@ -8,7 +8,7 @@ import { keyText } from '../keyspace/keyText';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import { renderEntryInThread } from '../kubernetes/textThread';
-import type { ReadOptions } from './inspect';
+import type { InspectionReadOptions } from './inspect';
 import { readPages } from './inspect';
 
 /**
@@ -17,7 +17,7 @@ import { readPages } from './inspect';
  */
 export type ExportFormat = 'jsonLines' | 'yaml' | 'script';
 
-export interface ExportOptions extends ReadOptions {
+export interface ExportOptions extends InspectionReadOptions {
   /** Called for each key that the file does not write: a script cannot pass one with a zero byte. */
   readonly onOmitted?: () => void;
 }
@@ -90,7 +90,7 @@ class TextBuffer {
 async function readDocument(
   keyValue: KeyValue,
   etcdPrefixes: EtcdPrefixes,
-  decrypt: ReadOptions['decrypt'],
+  decrypt: InspectionReadOptions['decrypt'],
 ): Promise<string> {
   const plaintext = isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined;
   return renderEntryInThread(keyText(keyValue.key), plaintext ?? keyValue.value, etcdPrefixes);

@@ -4,7 +4,7 @@ import type { ProviderCheck } from '../encryption/keyCandidates';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isApiNamedIn, unavailableApis } from '../kubernetes/apiServices';
 import { registryPrefixes } from '../kubernetes/registryPath';
-import type { ReadOptions } from './inspect';
+import type { InspectionReadOptions } from './inspect';
 import { inspectSummaries, type SummaryCollector, type SummaryOptions } from './internal/inspectSummaries';
 import { deletionBlockers } from './internal/leftovers/deletionBlockers';
 import { LeftoverCollector } from './internal/leftovers/leftoverCollector';
@@ -32,7 +32,7 @@ export interface LeftoverOptions extends Omit<SummaryOptions, 'prefixes'> {
 export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOptions = {}): Promise<LeftoverReport> {
   const { time, registries = registryPrefixes, hasProvider, ...readOptions } = options;
   // The key of a different resource decrypts a value for us, but not for an API server.
-  const decrypt: ReadOptions['decrypt'] =
+  const decrypt: InspectionReadOptions['decrypt'] =
     options.decrypt &&
     (async stored => (hasProvider?.(stored.key, stored.value) === false ? undefined : options.decrypt?.(stored)));
   // OpenShift has two prefixes for one cluster. Each of the others is a cluster of its own, with its own namespaces.

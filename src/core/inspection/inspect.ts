@@ -6,10 +6,10 @@ import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { KeyspaceReader, ScannedPage } from '../keyspace/keyspaceReader';
 import { isIncompleteAt } from '../keyspace/keyspaceReader';
 import type { ValuesPage, WalkValuesOptions } from '../keyspace/walkValues';
-import { splitPage, walkValues } from '../keyspace/walkValues';
+import { splitValuesPage, walkValues } from '../keyspace/walkValues';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
 import type { ValueWork } from './valueMapper';
-import { mapPages } from './valueMapper';
+import { mapValuePages } from './valueMapper';
 
 /** Learns from each key of an inspection. Several collectors share one read. */
 export interface Collector {
@@ -36,7 +36,7 @@ export interface InspectionProgress {
   readonly hasMoved?: boolean;
 }
 
-export interface ReadOptions extends CallOptions {
+export interface InspectionReadOptions extends CallOptions {
   /** Reads only keys with one of these prefixes. Defaults to all keys. */
   readonly prefixes?: readonly Uint8Array[];
   /** Defaults to the current revision, which is then used for the whole read. */
@@ -47,7 +47,7 @@ export interface ReadOptions extends CallOptions {
   readonly onProgress?: (progress: InspectionProgress) => void;
 }
 
-export interface InspectOptions extends ReadOptions {
+export interface InspectOptions extends InspectionReadOptions {
   readonly collectors: readonly Collector[];
 }
 
@@ -88,12 +88,12 @@ interface Question<Result> extends ValueWork<Result>, Pick<Collector, 'takesAnyO
 export async function inspectValues<Result>(
   reader: KeyspaceReader,
   question: Question<Result>,
-  options: ReadOptions,
+  options: InspectionReadOptions,
 ): Promise<Inspection> {
   const { takesAnyOrder = false } = question;
   const pages = readPages(reader, { ...options, takesAnyOrder, freesValues: true, wholePages: true });
   let last = { revision: options.revision ?? 0n, walked: 0, moves: 0, withoutValue: 0 };
-  for await (const { page, keys, results } of mapPages(pages, question)) {
+  for await (const { page, keys, results } of mapValuePages(pages, question)) {
     throwIfAborted(options.signal);
     for (const [index, key] of keys.entries()) {
       question.add(key, results[index] as Result);
@@ -118,7 +118,7 @@ export async function inspectValues<Result>(
  * return a promise.
  */
 export function withPlaintext<Result>(
-  decrypt: ReadOptions['decrypt'],
+  decrypt: InspectionReadOptions['decrypt'],
   use: (keyValue: KeyValue, plaintext: Uint8Array | undefined) => Result,
 ): ValueWork<Result>['summarize'] {
   return keyValue => {
@@ -138,7 +138,8 @@ export interface ReadPage extends ValuesPage, Pick<InspectionProgress, 'withoutV
  */
 export function readPages(
   reader: KeyspaceReader,
-  options: ReadOptions & Pick<WalkValuesOptions, 'freesValues' | 'wholePages'> & { readonly takesAnyOrder: boolean },
+  options: InspectionReadOptions &
+    Pick<WalkValuesOptions, 'freesValues' | 'wholePages'> & { readonly takesAnyOrder: boolean },
 ): AsyncIterable<ReadPage> {
   const { prefixes = [emptyBytes], revision, signal, takesAnyOrder, freesValues = false, wholePages = false } = options;
   if (revision === undefined && reader.scan && takesAnyOrder) {
@@ -165,7 +166,7 @@ async function* scannedPages(
 ): AsyncGenerator<ReadPage> {
   let walked = 0;
   for await (const { keyValues, revision, total } of scan) {
-    for await (const part of wholePages ? [keyValues] : splitPage(keyValues)) {
+    for await (const part of wholePages ? [keyValues] : splitValuesPage(keyValues)) {
       const wanted = part.filter(({ key }) => prefixes.some(prefix => startsWithBytes(key, prefix)));
       walked += wanted.length;
       yield { keyValues: wanted, revision, walked, total, moves: 0, withoutValue: 0 };

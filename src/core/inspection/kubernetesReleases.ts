@@ -29,7 +29,7 @@ const ends: ReadonlyMap<string, End> = new Map(
 );
 
 /** The releases of Kubernetes that can be a target, newest first. The API version of every object is known for them. */
-export const knownReleases: readonly string[] = Array.from({ length: newestRelease - 15 }, (_, index) =>
+export const kubernetesReleases: readonly string[] = Array.from({ length: newestRelease - 15 }, (_, index) =>
   releaseText(newestRelease - index),
 );
 
@@ -61,7 +61,7 @@ export interface Removal {
  * Returns undefined if the release still serves the API version, as far as is known. Custom resources are never in the
  * table.
  */
-export function removalOf(type: StoredType, release: number): Removal | undefined {
+export function findApiRemoval(type: StoredType, release: number): Removal | undefined {
   const end = ends.get(`${type.apiVersion} ${type.kind}`);
   if (end === undefined || end.removedIn > release) {
     return undefined;

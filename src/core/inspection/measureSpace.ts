@@ -5,7 +5,7 @@ import { mapAtOnce } from '../base/concurrency';
 import { throwUnless } from '../base/errors';
 import { prefixRange } from '../base/keyRange';
 import type { KeyValue, RangeRequest } from '../base/keyValue';
-import type { Summary } from '../keyspace/cachedPage';
+import type { CachedSummary } from '../keyspace/cachedPage';
 import type { Delimiters } from '../keyspace/delimiters';
 import { delimitersFrom } from '../keyspace/delimiters';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
@@ -13,11 +13,11 @@ import { readerAtRevision } from '../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
 import { decodeValue } from '../kubernetes/decodeValue';
 import { managedFieldsBytes } from '../kubernetes/managedFieldsBytes';
-import { hasEnvelope, readerOfMessage } from '../kubernetes/objectEnvelope';
+import { hasEnvelope, readerInsideEnvelope } from '../kubernetes/objectEnvelope';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import { describeRegistryKey } from '../kubernetes/registryPath';
 import { writeOrigin } from '../kubernetes/writeOrigin';
-import type { Inspection, ReadOptions } from './inspect';
+import type { Inspection, InspectionReadOptions } from './inspect';
 import type { SummaryCollector, SummaryOptions } from './internal/inspectSummaries';
 import { inspectSummaries } from './internal/inspectSummaries';
 import { SpaceTree } from './internal/spaceTree';
@@ -148,11 +148,11 @@ class SpaceCollector implements SummaryCollector {
     this.tree = new SpaceTree(delimiters);
   }
 
-  summarize({ value, version }: KeyValue, plaintext: Uint8Array | undefined): Summary {
+  summarize({ value, version }: KeyValue, plaintext: Uint8Array | undefined): CachedSummary {
     return { numbers: [value.length, Number(version), plaintext ? managedFieldsSize(plaintext) : 0], text: '' };
   }
 
-  add(key: Uint8Array, { numbers }: Summary): void {
+  add(key: Uint8Array, { numbers }: CachedSummary): void {
     const size = { key, bytes: key.length + (numbers[0] as number), writes: numbers[1] as number, past: 0 };
     if (!this.takesAnyOrder) {
       this.tree.add(size);
@@ -228,7 +228,7 @@ function classifyKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): SpaceCause | 
 async function readFieldManager(
   reader: KeyspaceReader,
   request: RangeRequest,
-  { signal, decrypt }: ReadOptions,
+  { signal, decrypt }: InspectionReadOptions,
 ): Promise<string | undefined> {
   const first = { ...request, limit: 1, allowsMissingValues: true };
   const { keyValues } = await reader.range(first, { signal }).catch((error: unknown) => {
@@ -278,7 +278,7 @@ const brace = 0x7b;
 function managedFieldsSize(value: Uint8Array): number {
   if (hasEnvelope(value)) {
     try {
-      return managedFieldsBytes(readerOfMessage(value));
+      return managedFieldsBytes(readerInsideEnvelope(value));
     } catch {
       return 0;
     }

@@ -2,10 +2,10 @@ import { latin1FromBytes } from '../base/bytes';
 import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { decodePartly } from '../kubernetes/decodeValue';
 import { selectFields } from '../kubernetes/fieldSelection';
-import { packedReleaseStart } from '../kubernetes/helmRelease';
+import { helmReleaseStart } from '../kubernetes/helmRelease';
 import { fieldAt } from '../kubernetes/json';
 import { hasEnvelope } from '../kubernetes/objectEnvelope';
-import { apiTable } from '../kubernetes/schema';
+import { schemaTable } from '../kubernetes/schema';
 import { isPacked } from '../kubernetes/unpackValue';
 import type { ValueQuery } from '../kubernetes/valueQuery';
 
@@ -48,7 +48,7 @@ export class RawFilter {
       ((this.word === undefined || this.word.test(text)) &&
         (hasEnvelope(value) || this.names.every(name => includesAny(text, name)))) ||
       (text.includes('\\u00') && escapedWord.test(text)) ||
-      text.includes(packedReleaseStart) ||
+      text.includes(helmReleaseStart) ||
       (hasEnvelope(value) ? mayHaveBytes(value, text) : mayHideWords(text)) ||
       isCompressedObject(value) ||
       isPacked(value)
@@ -100,6 +100,6 @@ let generated: string | undefined;
 
 /** Returns true for words without a letter, and for parts of the names of fields and kinds. */
 function isGenerated(word: string): boolean {
-  generated ??= `${apiTable} true false null`.toLowerCase();
+  generated ??= `${schemaTable} true false null`.toLowerCase();
   return !/[a-z]/.test(word) || /^\d+[a-z]{1,2}\d*$/.test(word) || generated.includes(word);
 }

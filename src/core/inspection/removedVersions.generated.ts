@@ -5,11 +5,11 @@
 export const newestRelease = 37;
 
 /** The day of the newest commit that was read. */
-export const checkedOn = '2026-07-21';
+export const removedVersionsCheckedOn = '2026-07-21';
 
 /**
- * API versions that end: `apiVersion removedIn unknownIn replacement kinds`. The minor release that no longer serves them, the
- * first that can no longer read their objects from etcd, and the version that follows. `-` stands for none.
+ * API versions that end: `apiVersion removedIn unknownIn replacement kinds`. The minor release that no longer serves
+ * them, the first that can no longer read their objects from etcd, and the version that follows. `-` stands for none.
  */
 export const removedVersions = `
 admissionregistration.k8s.io/v1alpha1 14 14 - InitializerConfiguration

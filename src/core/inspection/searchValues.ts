@@ -10,8 +10,8 @@ import { describeRegistryKey } from '../kubernetes/registryPath';
 import { isSecretByName } from '../kubernetes/secretObjects';
 import { matchInThread, textOfMessageInThread } from '../kubernetes/textThread';
 import type { FoundLine, ValueQuery } from '../kubernetes/valueQuery';
-import { patternOf } from '../kubernetes/valueQuery';
-import type { InspectionProgress, ReadOptions } from './inspect';
+import { patternOfQuery } from '../kubernetes/valueQuery';
+import type { InspectionProgress, InspectionReadOptions } from './inspect';
 import { readPages } from './inspect';
 import { RawFilter } from './rawFilter';
 
@@ -27,7 +27,7 @@ export interface FoundValue {
   readonly count: number;
 }
 
-export interface ValuesProgress extends InspectionProgress {
+export interface SearchValuesProgress extends InspectionProgress {
   /** The number of values that were not searched, because they are encrypted at rest and could not be decrypted. */
   readonly locked: number;
   /** The number of objects that were not searched, because the API server has compressed them. */
@@ -45,18 +45,18 @@ export interface ValuesProgress extends InspectionProgress {
   readonly notTextKeys: readonly Uint8Array[];
 }
 
-/** The maximum number of {@link ValuesProgress.skippedKeys}, and of {@link ValuesProgress.notTextKeys}. */
+/** The maximum number of {@link SearchValuesProgress.skippedKeys}, and of {@link SearchValuesProgress.notTextKeys}. */
 const maxNamed = 10;
 /** Describing a key takes longer than searching a small value, and the key of each Secret has this. */
 const secrets = bytesFromText('/secrets');
 
-export interface SearchValuesOptions extends Omit<ReadOptions, 'onProgress'> {
+export interface SearchValuesOptions extends Omit<InspectionReadOptions, 'onProgress'> {
   /** Protobuf messages of these types are searched as their documents show them. */
   readonly messageTypeOf?: MessageTypeOf;
   /** Called once with each page of keys, before the query is applied. The next page can overwrite their bytes. */
   readonly onPage?: (keyValues: readonly KeyValue[]) => void;
   /** Called after each page of keys. */
-  readonly onProgress?: (progress: ValuesProgress) => void;
+  readonly onProgress?: (progress: SearchValuesProgress) => void;
 }
 
 /**
@@ -75,7 +75,7 @@ export async function* searchValues(
   const filter = new RawFilter(query);
   if (query.kind !== 'field') {
     // Fails before anything is read.
-    patternOf(query);
+    patternOfQuery(query);
   }
   const skipped = new UnsearchedKeys();
   const notText = new UnsearchedKeys();

@@ -2,7 +2,7 @@
 
 import { BoundedMap, groupBy } from '../base/collections';
 import type { KeyValue } from '../base/keyValue';
-import type { Summary } from '../keyspace/cachedPage';
+import type { CachedSummary } from '../keyspace/cachedPage';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { decodeValue } from '../kubernetes/decodeValue';
@@ -18,7 +18,7 @@ import { isDirectlyIn } from './internal/isDirectlyIn';
 import type { StoredType } from './internal/versions/storedType';
 import { storedType } from './internal/versions/storedType';
 import type { Removal } from './kubernetesReleases';
-import { minorRelease, removalOf } from './kubernetesReleases';
+import { findApiRemoval, minorRelease } from './kubernetesReleases';
 
 /** The objects of a resource that are stored in one API version. */
 export interface StoredVersion extends StoredType, Partial<Removal> {
@@ -130,9 +130,9 @@ const otherResources = 'other resources';
 
 /** The text of a summary, as JSON. Empty if the value has no readable type. */
 type ValueFacts = StoredType & { readonly definition?: Omit<Definition, 'key'> };
-const locked: Summary = { numbers: [1], text: '' };
-const compressed: Summary = { numbers: [2], text: '' };
-const withoutType: Summary = { numbers: [0], text: '' };
+const locked: CachedSummary = { numbers: [1], text: '' };
+const compressed: CachedSummary = { numbers: [2], text: '' };
+const withoutType: CachedSummary = { numbers: [0], text: '' };
 
 /** Counts objects by resource and API version. Keeps no values. */
 class VersionCollector implements SummaryCollector {
@@ -149,7 +149,7 @@ class VersionCollector implements SummaryCollector {
 
   constructor(private readonly etcdPrefixes: EtcdPrefixes) {}
 
-  summarize({ key }: KeyValue, plaintext: Uint8Array | undefined): Summary {
+  summarize({ key }: KeyValue, plaintext: Uint8Array | undefined): CachedSummary {
     if (plaintext && isCompressedObject(plaintext)) {
       return compressed;
     }
@@ -167,7 +167,7 @@ class VersionCollector implements SummaryCollector {
     return this.lastSummary.summary;
   }
 
-  add(key: Uint8Array, { numbers, text }: Summary): void {
+  add(key: Uint8Array, { numbers, text }: CachedSummary): void {
     const directory = this.directoryOf(key);
     if (directory === undefined) {
       return;
@@ -230,7 +230,7 @@ class VersionCollector implements SummaryCollector {
         .values()
         .filter(({ count }) => count > 0)
         .toSorted((a, b) => b.count - a.count)
-        .map(({ type, count, keys }) => ({ ...type, count, keys, ...removalOf(type, release) })),
+        .map(({ type, count, keys }) => ({ ...type, count, keys, ...findApiRemoval(type, release) })),
       unknown: { count: unknown.count, keys: unknown.keys },
     }));
     const byName = new Map(resources.map(resource => [resource.resource, resource]));
@@ -249,7 +249,7 @@ class VersionCollector implements SummaryCollector {
   }
 }
 
-function summaryOf(facts: ValueFacts): Summary {
+function summaryOf(facts: ValueFacts): CachedSummary {
   return { ...withoutType, text: JSON.stringify(facts) };
 }
 

@@ -51,7 +51,7 @@ export interface MappedBatch<Page, Result> {
  * a page when it asks for the next one.
  * @throws EtcdscopeError `call.failed` if a thread fails, and whatever the pages and the work throw.
  */
-export async function* mapPages<Page extends Pick<ValuesPage, 'keyValues' | 'total'>, Result>(
+export async function* mapValuePages<Page extends Pick<ValuesPage, 'keyValues' | 'total'>, Result>(
   pages: AsyncIterable<Page>,
   work: ValueWork<Result>,
 ): AsyncGenerator<MappedBatch<Page, Result>, void, undefined> {
@@ -101,7 +101,7 @@ export class ValueMapper<Result> {
 
   /**
    * Returns the results for some values, for a caller that does not know how many will follow.
-   * @throws as {@link mapPages}.
+   * @throws as {@link mapValuePages}.
    */
   async map(keyValues: readonly KeyValue[]): Promise<readonly Result[]> {
     this.seen += keyValues.length;

@@ -7,12 +7,12 @@ import { equalBytes } from '../base/bytes';
 import { groupBy } from '../base/collections';
 import { mapAtOnce } from '../base/concurrency';
 import { isInSpans } from '../keyspace/spans';
-import type { Write, WriteHistory } from '../keyspace/writeHistory';
-import type { EntriesById } from '../kubernetes/auditLog';
-import { findUser, idOfEntry } from '../kubernetes/auditLog';
+import type { HistoryWrite, WriteHistory } from '../keyspace/writeHistory';
+import type { AuditEntriesById } from '../kubernetes/auditLog';
+import { findAuditUser, idOfAuditEntry } from '../kubernetes/auditLog';
 import { objectAt, textAt } from '../kubernetes/json';
 import { internalRecords } from '../kubernetes/registryObjects';
-import { isAlarming, isStoppedController, systemWriter } from './alarmingChanges';
+import { isAlarmingChange, isStoppedController, systemWriter } from './alarmingChanges';
 import type { ChangeTimeline, Symptom, TimelineLine, TimelineOptions, TimelineProblem } from './changeTimeline';
 import { addBlockedDrains } from './internal/whatChanged/blockedDrains';
 import type { Relation } from './internal/whatChanged/causes/assignRoles';
@@ -174,7 +174,7 @@ async function explain(source: WriteHistory, options: TimelineOptions): Promise<
     ({ cause }) => cause.action === 'deleted' && (cause.isRecorded || isStoppedController(cause)),
   );
   await markExisting(facts, objects, deletions.slice(-maxExplained));
-  const byId = entries && groupBy(entries, idOfEntry);
+  const byId = entries && groupBy(entries, idOfAuditEntry);
   const nodes = await readNodes(facts, objects, focus);
   const governing = focus && listGoverning(facts.listWithEffects(), focus);
   const isAskedFor = (change: Change) =>
@@ -244,7 +244,7 @@ async function markExisting({ until }: TimelineFacts, objects: ObjectReader, all
 function linesOf(
   facts: TimelineFacts,
   ranked: readonly RankedChange[],
-  entries: EntriesById | undefined,
+  entries: AuditEntriesById | undefined,
   hasProblem: boolean,
 ): Pick<ChangeTimeline, 'lines' | 'omittedLines' | 'folded'> {
   const { writer, resource, isUnfolded } = facts.options;
@@ -262,7 +262,7 @@ function linesOf(
   // Without a problem, the question is what people have done: that comes before new objects and the work of Kubernetes
   // itself.
   const isMinor = ({ change }: RankedChange) =>
-    !hasProblem && !isAlarming(change) && (rateRisk(change) <= 0.1 || isBySystem(change));
+    !hasProblem && !isAlarmingChange(change) && (rateRisk(change) <= 0.1 || isBySystem(change));
   const linesWith = (test: (each: RankedChange) => boolean) =>
     ranked
       .filter(test)
@@ -333,7 +333,7 @@ function inOrderOfRevisions(line: TimelineLine, _: number, all: readonly Timelin
 /** The API server writes this key every five minutes, before it compacts. */
 const compactionKey = 'compact_rev_key';
 
-function newSubject(facts: TimelineFacts, { key, id }: Write): Subject {
+function newSubject(facts: TimelineFacts, { key, id }: HistoryWrite): Subject {
   const place = placeOf(key, facts.source.etcdPrefixes);
   const subject = { place, take: chooseHandler(place, id), burst: 0, burstStart: facts.clock.rough };
   // Events are not remembered: each has a new name, and they would displace the keys that matter.
@@ -409,7 +409,7 @@ const timeResolution = 1000;
 function finish(
   facts: TimelineFacts,
   change: Change,
-  entries: EntriesById | undefined,
+  entries: AuditEntriesById | undefined,
 ): Omit<TimelineLine, 'problems'> {
   const line = change.finish(facts.clock);
   const { cause, time, isTimeExact, notBefore, notAfter, revision, times } = line;
@@ -428,7 +428,7 @@ function finish(
     ...span,
     revision: isRecorded || facts.isDifference ? undefined : revision,
   };
-  const found = entries && times === 1 ? findUser(entries, write, facts.source.etcdPrefixes) : undefined;
+  const found = entries && times === 1 ? findAuditUser(entries, write, facts.source.etcdPrefixes) : undefined;
   // A request makes one change. If that has recorded its writer, a restore just after it is not from the same request.
   const isNamedBefore = (other: Change) => other.id === change.id && other.number < change.number && other.cause.writer;
   const before = found?.time && !writer && !isRecorded ? facts.changes.findLast(isNamedBefore) : undefined;
@@ -444,7 +444,7 @@ function finish(
 function lineOf(
   facts: TimelineFacts,
   { change, relations }: RankedChange,
-  entries: EntriesById | undefined,
+  entries: AuditEntriesById | undefined,
 ): TimelineLine {
   const [first] = relations;
   const nearest = relations.find(({ through }) => !through) ?? first;

@@ -10,7 +10,7 @@ import type { Span } from './spans';
 /**
  * What an inspection has learned from a value. It is cached instead of the value, so it must contain nothing secret.
  */
-export interface Summary {
+export interface CachedSummary {
   /** Numbers such as sizes. Every summary of a collector must have the same number of entries. */
   readonly numbers: readonly number[];
   /**
@@ -22,7 +22,7 @@ export interface Summary {
 export interface CachedKey {
   readonly key: Uint8Array;
   /** Absent if only keys are cached. */
-  readonly summary?: Summary | undefined;
+  readonly summary?: CachedSummary | undefined;
 }
 
 /** Lines that each end with a line break, and the end offset of each line. */
@@ -35,7 +35,7 @@ interface Lines<Content> {
  * Patterns that a key must all match, ignoring case. Each is a group of alternative texts, which have slashes only at
  * their ends.
  */
-export type Clues = readonly RegExp[];
+export type CachedClues = readonly RegExp[];
 
 const lineBreak = 0x0a;
 const slash = 0x2f;
@@ -70,7 +70,7 @@ export class CachedPage {
     this.displayed = isPlain ? undefined : displayedRests(keys, this.omitted);
     const texts = new Map<string, number>();
     const indexOf = (text: string) => texts.get(text) ?? texts.set(text, texts.size).size - 1;
-    const summaries = keys[0]?.summary ? keys.map(({ summary }) => summary as Summary) : [];
+    const summaries = keys[0]?.summary ? keys.map(({ summary }) => summary as CachedSummary) : [];
     const numbers = (summaries[0]?.numbers ?? []).map((_, at) => summaries.map(each => each.numbers[at] as number));
     this.columns = summaries.length > 0 ? [summaries.map(({ text }) => indexOf(text)), ...numbers].map(columnOf) : [];
     this.texts = [...texts.keys()];
@@ -118,7 +118,7 @@ export class CachedPage {
   }
 
   /** Yields the keys whose displayed text matches all clues. The other keys are not unpacked. */
-  *keysWith(clues: Clues): Generator<Uint8Array> {
+  *keysWith(clues: CachedClues): Generator<Uint8Array> {
     const directory = spellingsOf(this.directory).join(' ').toLowerCase();
     const missing = clues.filter(clue => directory.search(clue) < 0);
     const { content, ends } = this.displayed ?? this.rests;
@@ -148,7 +148,7 @@ export class CachedPage {
     }
   }
 
-  private summaryAt(index: number): Summary | undefined {
+  private summaryAt(index: number): CachedSummary | undefined {
     const { columns } = this;
     const numbers: number[] = [];
     for (let at = 1; at < columns.length; at++) {
@@ -159,7 +159,7 @@ export class CachedPage {
 }
 
 /**
- * Returns one of the {@link Clues}, which matches any of these texts.
+ * Returns one of the {@link CachedClues}, which matches any of these texts.
  * @param texts In lowercase.
  */
 export function clueOf(texts: readonly string[]): RegExp {

@@ -2,11 +2,10 @@
 
 import { compareBytes, emptyBytes } from '../base/bytes';
 import { firstNotBefore, sumOf } from '../base/collections';
-import { nextKey, prefixRange } from '../base/keyRange';
+import { isBeforeRangeEnd, nextKey, prefixRange } from '../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
 import { checkOrder, checkSameCount } from './internal/countedRead';
 import type { KeyspaceReader } from './keyspaceReader';
-import { isBeforeRangeEnd } from './spans';
 import { walkSpans } from './walkValues';
 
 /** A health check reads this much anyway, and an API server lists as much at each start. */

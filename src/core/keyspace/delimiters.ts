@@ -62,7 +62,7 @@ export function withDelimiterLike(prefix: Uint8Array, replaced: Uint8Array, deli
  * Returns the prefix that a key is under: up to and including the last delimiter that is not at its end. Empty if there
  * is none.
  */
-export function parentOf(key: Uint8Array, delimiters: Delimiters): Uint8Array {
+export function parentByDelimiter(key: Uint8Array, delimiters: Delimiters): Uint8Array {
   let end = 0;
   for (let next = nextDelimiter(key, delimiters, 0); next; next = nextDelimiter(key, delimiters, next.start + 1)) {
     if (next.end < key.length) {

@@ -5,11 +5,10 @@
 import { LRUCache } from 'lru-cache';
 import { compareBytes, equalBytes } from '../base/bytes';
 import { firstNotBefore } from '../base/collections';
-import { endOfKeyspace } from '../base/keyRange';
+import { endOfKeyspace, isBeforeRangeEnd, reachesRangeEnd } from '../base/keyRange';
 import type { KeyValue } from '../base/keyValue';
-import type { CachedPage, Summary } from './cachedPage';
+import type { CachedPage, CachedSummary } from './cachedPage';
 import type { Span } from './spans';
-import { isBeforeRangeEnd, reachesRangeEnd } from './spans';
 
 /** A page, with the revision and the time at which it was last verified. */
 export interface DatedPage {
@@ -136,7 +135,7 @@ export function spanAfter(span: Span, { rangeEnd }: Span): Span | undefined {
 /** How values become summaries. */
 export interface Summarizer {
   /** Returns the summaries of a page, in the order of its values. It must let the event loop run. */
-  summarize(keyValues: readonly KeyValue[]): Promise<readonly Summary[]> | readonly Summary[];
+  summarize(keyValues: readonly KeyValue[]): Promise<readonly CachedSummary[]> | readonly CachedSummary[];
   /** Returns false if the same value can have a different summary the next time. Its page is then not cached. */
   isCacheable(value: Uint8Array): boolean;
 }

@@ -34,7 +34,7 @@ export function spellingsOf(key: Uint8Array): readonly string[] {
  * Returns parts of a word that every text which matches it contains as they are, ignoring case. They have slashes only
  * at their ends.
  */
-export function literalParts(word: string): readonly string[] {
+export function literalPartsOfPattern(word: string): readonly string[] {
   return word.toLowerCase().match(/\/?[^*?\\/]{1,64}\/?/g) ?? [];
 }
 

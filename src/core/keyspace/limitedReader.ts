@@ -1,14 +1,11 @@
 /** Reads only some spans of a keyspace. */
 
-import { compareBytes, equalBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
-import type { KeyRange } from '../base/keyRange';
-import { nextKey } from '../base/keyRange';
 import type { CallOptions, RangeRequest, RangeResult } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
 import { maxRangesTogether } from './keyspaceReader';
 import type { Span } from './spans';
-import { isBeforeRangeEnd, reachesRangeEnd } from './spans';
+import { clipSpansToRange } from './spans';
 
 /**
  * Returns a reader that sees only some parts of a keyspace, for a source that refuses a whole range because of one key.
@@ -43,31 +40,6 @@ export function limitedReader(source: KeyspaceReader, parts: readonly Span[]): K
     ranges,
     range: async (request, options) => (await ranges([request], options))[0] as RangeResult,
   };
-}
-
-/** Merges ranges into disjoint spans, in key order. */
-export function unitedSpans(ranges: readonly KeyRange[]): readonly Span[] {
-  const spans = ranges.map(({ key, rangeEnd = nextKey(key) }): Span => ({ key, rangeEnd }));
-  const united: Span[] = [];
-  for (const span of spans.sort((a, b) => compareBytes(a.key, b.key))) {
-    const last = united.at(-1);
-    if (last === undefined || !(isBeforeRangeEnd(span.key, last.rangeEnd) || equalBytes(span.key, last.rangeEnd))) {
-      united.push(span);
-    } else if (!reachesRangeEnd(last.rangeEnd, span.rangeEnd)) {
-      united[united.length - 1] = { key: last.key, rangeEnd: span.rangeEnd };
-    }
-  }
-  return united;
-}
-
-/** Returns the intersections of the parts with a range. */
-export function clipSpansToRange(parts: readonly Span[], { key, rangeEnd }: Span): readonly Span[] {
-  return parts
-    .filter(part => isBeforeRangeEnd(part.key, rangeEnd) && isBeforeRangeEnd(key, part.rangeEnd))
-    .map(part => ({
-      key: compareBytes(part.key, key) > 0 ? part.key : key,
-      rangeEnd: reachesRangeEnd(part.rangeEnd, rangeEnd) ? rangeEnd : part.rangeEnd,
-    }));
 }
 
 /** Splits a request into one for each part that it overlaps. */

@@ -11,7 +11,7 @@ import type { CallOptions, KeyValue } from '../base/keyValue';
 import { laterRevision } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
 import { readKeyAtRevision } from './readKey';
-import { maxPastRevisions } from './writeHistory';
+import { maxPastRevisions } from './replayLimits';
 
 /** The fields of the updates of `EtcdStore.watch` that are used here. */
 export type HistoryUpdate =

@@ -128,7 +128,7 @@ export async function locksHeldBy(reader: KeyspaceReader, deleted: readonly KeyV
  * deletes a key with its lease, so the lease of an existing key is live.
  * @param lease The lease that the key had with that value.
  */
-export function isHeldByOther(current: Pick<KeyValue, 'lease'> | undefined, lease: bigint | undefined): boolean {
+export function isLockHeldByOther(current: Pick<KeyValue, 'lease'> | undefined, lease: bigint | undefined): boolean {
   return current !== undefined && current.lease !== 0n && current.lease !== lease;
 }
 
@@ -162,7 +162,7 @@ function isSingle(key: Uint8Array): boolean {
  * a lock leaves empty.
  * @param value The value of the holder's key.
  */
-export function isElection({ name, keys: [holder] }: Lock, value: Uint8Array): boolean {
+export function isElectionLock({ name, keys: [holder] }: Lock, value: Uint8Array): boolean {
   const text = latin1FromBytes(name.subarray(-maxNameLength));
   return holder?.key.length === name.length
     ? singleElection.test(text)

@@ -1,7 +1,7 @@
 /** Lists the children of a prefix backward. */
 
 import { compareBytes } from '../base/bytes';
-import { prefixRange } from '../base/keyRange';
+import { prefixRange, reachesRangeEnd } from '../base/keyRange';
 import type { CallOptions } from '../base/keyValue';
 import type { ReadContext } from './internal/countedRead';
 import { countSpans } from './internal/countedRead';
@@ -11,7 +11,7 @@ import type { Level, LevelChild } from './levelChild';
 import { childOfKey, chooseLevel } from './levelChild';
 import { listLevel } from './listLevel';
 import type { CountedSpan } from './spans';
-import { cutAfterFirst, cutSpan, reachesRangeEnd } from './spans';
+import { cutSpan, cutSpanAfterFirst } from './spans';
 
 export interface PageBeforeOptions extends CallOptions {
   /** The delimiter of segments; empty for a flat list. */
@@ -98,7 +98,7 @@ export async function startOfPageBefore(
       break;
     } else {
       // Treat the span as large, so that it is also cut at each possible next byte.
-      const pieces = cutAfterFirst({ ...span, count: Number.POSITIVE_INFINITY }, endOfFirst);
+      const pieces = cutSpanAfterFirst({ ...span, count: Number.POSITIVE_INFINITY }, endOfFirst);
       const { counted: rest } = await countSpans(context, pieces);
       const count = rest.reduce((left, piece) => left - piece.count, span.count);
       spans.push({ first: span.first, rangeEnd: endOfFirst, count }, ...rest);

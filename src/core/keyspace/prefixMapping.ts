@@ -4,8 +4,8 @@ import type { KeyRange } from '../base/keyRange';
 import { endOfKeyspace, prefixEnd, prefixRange } from '../base/keyRange';
 import type { RangeRequest, RangeResult } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
-import { clipSpansToRange } from './limitedReader';
 import type { Span } from './spans';
+import { clipSpansToRange } from './spans';
 
 /**
  * Pairs the keys below two prefixes by what follows the prefix: `/shop/staging/web` is `/shop/web` in an environment at

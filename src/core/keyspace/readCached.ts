@@ -1,21 +1,23 @@
 /** Reads through the cache of a connection. */
 
 import { setMaxListeners } from 'node:events';
-import { compareBytes, emptyBytes } from '../base/bytes';
-import { firstNotBefore } from '../base/collections';
+import { compareBytes } from '../base/bytes';
 import { Limiter } from '../base/concurrency';
 import { hasCode, throwIfAborted } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
-import { nextKey } from '../base/keyRange';
-import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
-import { type CachedKey, CachedPage } from './cachedPage';
-import { findInSorted } from './copyKeyspace';
-import { type PageContext, readCachedKeys, updatePage } from './internal/cache/updatePage';
-import { type CachedReading, type DatedPage, type Summarizer, spanAfter } from './keyCache';
+import { isInRange, nextKey, reachesRangeEnd } from '../base/keyRange';
+import type { CallOptions } from '../base/keyValue';
+import type { CachedKey } from './cachedPage';
+import { CachedPage } from './cachedPage';
+import type { PageContext } from './internal/cache/updatePage';
+import { readCachedKeys, updatePage } from './internal/cache/updatePage';
+import type { CachedReading, DatedPage, Summarizer } from './keyCache';
+import { spanAfter } from './keyCache';
 import type { KeyspaceReader } from './keyspaceReader';
-import { clipSpansToRange } from './limitedReader';
-import { isInRange, reachesRangeEnd, type Span } from './spans';
-import { type ValuesPage, walkSpans } from './walkValues';
+import type { Span } from './spans';
+import { clipSpansToRange } from './spans';
+import type { ValuesPage } from './walkValues';
+import { walkSpans } from './walkValues';
 
 export interface ReadCachedOptions extends CallOptions {
   readonly summarizer?: Summarizer;
@@ -203,31 +205,4 @@ class RevisionRead {
     }
     yield finish(gap.rangeEnd);
   }
-}
-
-const unknown = { value: emptyBytes, createRevision: 0n, modRevision: 0n, version: 0n, lease: 0n };
-
-/**
- * Returns a reader that lists and counts cached keys without a request. It has neither values nor revisions.
- * @param pages In key order, without gaps.
- */
-export function cachedReader(
-  pages: readonly DatedPage[],
-  { etcdPrefixes }: Pick<KeyspaceReader, 'etcdPrefixes'>,
-): KeyspaceReader {
-  const starts = [0];
-  for (const { page } of pages) {
-    starts.push((starts.at(-1) as number) + page.count);
-  }
-  const total = starts.at(-1) as number;
-  const keyAt = (index: number) => {
-    const at = firstNotBefore(each => (starts[each + 1] as number) <= index, pages.length);
-    return (pages[at] as DatedPage).page.keyAt(index - (starts[at] as number));
-  };
-  const answer = (request: RangeRequest): RangeResult => {
-    const { from, length, ...counted } = findInSorted(request, keyAt, total);
-    const keyValues = Array.from({ length }, (_, index): KeyValue => ({ ...unknown, key: keyAt(from + index) }));
-    return { keyValues, ...counted, revision: 1n };
-  };
-  return { etcdPrefixes, range: async request => answer(request), ranges: async requests => requests.map(answer) };
 }

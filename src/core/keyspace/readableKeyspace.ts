@@ -3,12 +3,12 @@
 import { equalBytes } from '../base/bytes';
 import { hasCode, throwUnless } from '../base/errors';
 import type { KeyRange } from '../base/keyRange';
-import { endOfKeyspace, nextKey, prefixEnd } from '../base/keyRange';
+import { endOfKeyspace, isBeforeRangeEnd, isInRange, nextKey, prefixEnd, reachesRangeEnd } from '../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
-import { clipSpansToRange, limitedReader, unitedSpans } from './limitedReader';
+import { limitedReader } from './limitedReader';
 import type { Span } from './spans';
-import { isBeforeRangeEnd, isInRange, reachesRangeEnd } from './spans';
+import { clipSpansToRange, unitedSpans } from './spans';
 
 /** A source that can report the permissions of its user. */
 export interface PermittingReader extends KeyspaceReader {
@@ -151,7 +151,7 @@ function isEverything([first]: readonly Span[]): boolean {
  * Returns the parts of a range that are in both lists; undefined if they contain all of it.
  * @param lists Each is absent if everything is readable.
  */
-export function commonParts(
+export function commonReadableParts(
   range: KeyRange,
   lists: readonly (readonly Span[] | undefined)[],
 ): readonly Span[] | undefined {

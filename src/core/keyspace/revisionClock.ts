@@ -7,7 +7,7 @@ import { uptime } from 'node:os';
 import { isRecord } from '../base/collections';
 
 /** Milliseconds since 1970. */
-export interface TimeSpan {
+export interface RevisionTimeSpan {
   readonly from: number;
   readonly to: number;
   /** True if `to` is only the last time that a file shows. */
@@ -97,7 +97,7 @@ export class RevisionClock {
   }
 
   /** Returns when a revision was written; undefined if that was before the first response, or if it is not reached. */
-  timeOf(revision: bigint): TimeSpan | undefined {
+  timeOf(revision: bigint): RevisionTimeSpan | undefined {
     const index = this.points.findIndex(point => point.revision >= revision);
     const before = this.points[index - 1];
     const after = this.points[index];

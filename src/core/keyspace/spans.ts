@@ -5,10 +5,11 @@
  * key of each. For every count, the server walks its index over the whole range (0.22 µs per key, measured on etcd
  * 3.6), so pieces must not overlap.
  */
+
 import { compareBytes, concatBytes, equalBytes } from '../base/bytes';
 import { firstNotBefore } from '../base/collections';
 import type { KeyRange } from '../base/keyRange';
-import { endOfKeyspace, prefixEnd } from '../base/keyRange';
+import { endOfKeyspace, isBeforeRangeEnd, nextKey, prefixEnd, prefixRange, reachesRangeEnd } from '../base/keyRange';
 import { maxRangesTogether } from './keyspaceReader';
 
 /** The half-open range [key, rangeEnd). It has no upper bound if `rangeEnd` is {@link endOfKeyspace}. */
@@ -23,7 +24,7 @@ export interface CountedSpan {
 
 /**
  * The maximum number of prefixes of a first key to cut at. Together with the up to 98 boundaries of
- * {@link fanBoundaries} and the ends of the range, this stays within the 128 operations of a transaction.
+ * {@link spanBoundariesByByte} and the ends of the range, this stays within the 128 operations of a transaction.
  */
 const maxSteps = 28;
 
@@ -39,23 +40,6 @@ const kinds = [
   [0x41, 0x5a],
   [0x61, 0x7a],
 ] as const;
-
-/** Returns true if `key` is below the end of a range. */
-export function isBeforeRangeEnd(key: Uint8Array, rangeEnd: Uint8Array): boolean {
-  return equalBytes(rangeEnd, endOfKeyspace) || compareBytes(key, rangeEnd) < 0;
-}
-
-/** Returns true if a range contains a key. A range without an end contains only its first key. */
-export function isInRange(key: Uint8Array, range: KeyRange): boolean {
-  return range.rangeEnd === undefined
-    ? equalBytes(key, range.key)
-    : compareBytes(key, range.key) >= 0 && isBeforeRangeEnd(key, range.rangeEnd);
-}
-
-/** Returns true if a range that ends at `end` ends at or after one that ends at `rangeEnd`. */
-export function reachesRangeEnd(end: Uint8Array, rangeEnd: Uint8Array): boolean {
-  return equalBytes(end, endOfKeyspace) || !isBeforeRangeEnd(end, rangeEnd);
-}
 
 /** Cuts a range at those of the ascending `boundaries` that are inside it. */
 export function cutSpan(span: Span, boundaries: Iterable<Uint8Array>): Span[] {
@@ -76,7 +60,7 @@ export function cutSpan(span: Span, boundaries: Iterable<Uint8Array>): Span[] {
  * Yields `prefix` followed by each possible next byte, in ascending order. Printable ASCII is cut at each byte and the
  * bytes around it into four groups, so that all pieces fit into one transaction.
  */
-export function* fanBoundaries(prefix: Uint8Array): Generator<Uint8Array> {
+export function* spanBoundariesByByte(prefix: Uint8Array): Generator<Uint8Array> {
   for (let byte = 0x20; byte <= 0x7f; byte++) {
     yield concatBytes(prefix, Uint8Array.of(byte));
   }
@@ -90,25 +74,25 @@ export function* fanBoundaries(prefix: Uint8Array): Generator<Uint8Array> {
  * the first key, from the longest down to the prefix that the whole span shares. A large span is also cut at each byte
  * that can follow this shared prefix. Returns at most 128 pieces, and never cuts a child of a level.
  */
-export function cutAfterFirst(span: CountedSpan, childEnd: Uint8Array): Span[] {
+export function cutSpanAfterFirst(span: CountedSpan, childEnd: Uint8Array): Span[] {
   const shared = sharedPrefixLength(span);
   const boundaries: Uint8Array[] = [];
   for (let length = Math.min(span.first.length, shared + maxSteps); length > shared; length--) {
     boundaries.push(prefixEnd(span.first.subarray(0, length)));
   }
   if (span.count >= fanFrom) {
-    boundaries.push(...fanBoundaries(span.first.subarray(0, shared)));
+    boundaries.push(...spanBoundariesByByte(span.first.subarray(0, shared)));
   }
   return cutSpan({ key: childEnd, rangeEnd: span.rangeEnd }, boundaries);
 }
 
 /**
- * Cuts as {@link cutAfterFirst}, and a large span also where a name can differ from the first one in a letter or a
+ * Cuts as {@link cutSpanAfterFirst}, and a large span also where a name can differ from the first one in a letter or a
  * digit. Names that begin alike then get a piece each, so that the server does not walk their keys again to separate
  * them. Returns at most 128 pieces, and never cuts a child of a level.
  */
 export function cutBetweenNames(span: CountedSpan, childEnd: Uint8Array): Span[] {
-  const pieces = cutAfterFirst(span, childEnd);
+  const pieces = cutSpanAfterFirst(span, childEnd);
   if (span.count < fanFrom) {
     return pieces;
   }
@@ -117,7 +101,7 @@ export function cutBetweenNames(span: CountedSpan, childEnd: Uint8Array): Span[]
   for (let length = shared + 1; length < Math.min(childEnd.length, shared + maxSteps); length++) {
     const start = span.first.subarray(0, length);
     const own = span.first[length] ?? 0;
-    // `cutAfterFirst` has cut at the next byte.
+    // `cutSpanAfterFirst` has cut at the next byte.
     for (let byte = own + 2; byte <= lastOfKind(own) && boundaries.length < maxRangesTogether; byte++) {
       boundaries.push(concatBytes(start, Uint8Array.of(byte)));
     }
@@ -158,4 +142,42 @@ export function sharedPrefixLength({ first, rangeEnd }: Pick<CountedSpan, 'first
 export function isInSpans(key: Uint8Array, spans: readonly Span[]): boolean {
   const span = spans[firstNotBefore(index => !isBeforeRangeEnd(key, (spans[index] as Span).rangeEnd), spans.length)];
   return span !== undefined && compareBytes(span.key, key) <= 0;
+}
+
+/** Returns the ranges of the prefixes in key order, without those that are inside another one. */
+export function disjointSpans(prefixes: readonly Uint8Array[]): readonly Span[] {
+  const spans: Span[] = [];
+  for (const span of prefixes.map(prefixRange).sort((a, b) => compareBytes(a.key, b.key))) {
+    const last = spans.at(-1);
+    // If the range of a prefix begins inside that of another, it is completely inside.
+    if (last === undefined || !isBeforeRangeEnd(span.key, last.rangeEnd)) {
+      spans.push(span);
+    }
+  }
+  return spans;
+}
+
+/** Merges ranges into disjoint spans, in key order. */
+export function unitedSpans(ranges: readonly KeyRange[]): readonly Span[] {
+  const spans = ranges.map(({ key, rangeEnd = nextKey(key) }): Span => ({ key, rangeEnd }));
+  const united: Span[] = [];
+  for (const span of spans.sort((a, b) => compareBytes(a.key, b.key))) {
+    const last = united.at(-1);
+    if (last === undefined || !(isBeforeRangeEnd(span.key, last.rangeEnd) || equalBytes(span.key, last.rangeEnd))) {
+      united.push(span);
+    } else if (!reachesRangeEnd(last.rangeEnd, span.rangeEnd)) {
+      united[united.length - 1] = { key: last.key, rangeEnd: span.rangeEnd };
+    }
+  }
+  return united;
+}
+
+/** Returns the intersections of the parts with a range. */
+export function clipSpansToRange(parts: readonly Span[], { key, rangeEnd }: Span): readonly Span[] {
+  return parts
+    .filter(part => isBeforeRangeEnd(part.key, rangeEnd) && isBeforeRangeEnd(key, part.rangeEnd))
+    .map(part => ({
+      key: compareBytes(part.key, key) > 0 ? part.key : key,
+      rangeEnd: reachesRangeEnd(part.rangeEnd, rangeEnd) ? rangeEnd : part.rangeEnd,
+    }));
 }

@@ -5,14 +5,14 @@ import type { BatchLimits } from '../base/collections';
 import { batchesOf } from '../base/collections';
 import { hasCode } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
-import { nextKey, prefixRange } from '../base/keyRange';
+import { isBeforeRangeEnd, nextKey, prefixRange } from '../base/keyRange';
 import type { KeyValue, RangeRequest } from '../base/keyValue';
 import { freeMemory } from '../base/memory';
 import { RevisionWalk } from './internal/revisionWalk';
 import type { KeyspaceReader } from './keyspaceReader';
 import { PageSize } from './pageSize';
 import type { Span } from './spans';
-import { cutSpan, isBeforeRangeEnd } from './spans';
+import { cutSpan, disjointSpans } from './spans';
 
 export interface WalkValuesOptions extends Pick<RangeRequest, 'allowsMissingValues'> {
   /** True if values can share the memory of their page: for callers that do not keep them. */
@@ -67,7 +67,9 @@ const workLimits: BatchLimits<KeyValue> = {
 };
 
 /** Yields a page in parts, and lets the event loop run between them if the caller takes long. */
-export async function* splitPage(page: readonly KeyValue[]): AsyncGenerator<readonly KeyValue[], void, undefined> {
+export async function* splitValuesPage(
+  page: readonly KeyValue[],
+): AsyncGenerator<readonly KeyValue[], void, undefined> {
   for (const part of batchesOf(page, workLimits)) {
     await yieldIfDue();
     yield part;
@@ -112,7 +114,7 @@ export async function* walkSpans(
       for await (const { keyValues, memory } of walk.pages()) {
         retriesWithoutProgress = 0;
         spans = spansBehind(spans, (keyValues.at(-1) as KeyValue).key);
-        for await (const part of options.wholePages ? [keyValues] : splitPage(keyValues)) {
+        for await (const part of options.wholePages ? [keyValues] : splitValuesPage(keyValues)) {
           walked += part.length;
           yield { keyValues: part, revision: walk.revision, walked, total, moves };
         }
@@ -131,19 +133,6 @@ export async function* walkSpans(
       walk?.close();
     }
   }
-}
-
-/** Returns the ranges of the prefixes in key order, without those that are inside another one. */
-export function disjointSpans(prefixes: readonly Uint8Array[]): readonly Span[] {
-  const spans: Span[] = [];
-  for (const span of prefixes.map(prefixRange).sort((a, b) => compareBytes(a.key, b.key))) {
-    const last = spans.at(-1);
-    // If the range of a prefix begins inside that of another, it is completely inside.
-    if (last === undefined || !isBeforeRangeEnd(span.key, last.rangeEnd)) {
-      spans.push(span);
-    }
-  }
-  return spans;
 }
 
 /** Returns the parts of ascending spans that are outside `except`. */

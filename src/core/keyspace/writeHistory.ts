@@ -1,26 +1,13 @@
-/** The writes that a source knows of, and the limits for replaying them. */
+/** The writes that a source knows of. */
 import type { CallOptions } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
 import type { Span } from './spans';
-
-// How far a watch may start behind the newest revision. A member loads all revisions in between, of all keys, while it
-// holds the lock of its writes, and that cannot be cancelled (etcd-io/etcd, server/storage/mvcc/watchable_store.go,
-// syncWatchers). A cluster that is never compacted has millions.
-
-/** From here on, the user is warned. With objects of Kubernetes, each pass holds the lock for about 0.1 s. */
-export const minCostlyRevisions = 20_000n;
-
-/** Searches of the history end here, and report that. */
-export const maxPastRevisions = 50_000n;
-
-/** Beyond this, a watch is refused. With objects of Kubernetes, each pass takes about 500 MB. */
-export const maxReplayedRevisions = 200_000n;
 
 /**
  * A put or a deletion. The values of a file are read only on request, because most writes are classified by their keys
  * alone.
  */
-export interface Write {
+export interface HistoryWrite {
   readonly key: Uint8Array;
   /** The key as a Latin-1 string, for use in maps. */
   readonly id: string;
@@ -70,7 +57,7 @@ export interface WriteHistory extends KeyspaceReader {
    * Passes each write to `take`, the oldest first.
    * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
    */
-  readWrites(span: WriteSpan, take: (write: Write) => void): Promise<ReadWrites>;
+  readWrites(span: WriteSpan, take: (write: HistoryWrite) => void): Promise<ReadWrites>;
 }
 
 export function hasWriteHistory<Reader extends object>(reader: Reader): reader is Reader & WriteHistory {

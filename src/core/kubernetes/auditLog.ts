@@ -7,7 +7,7 @@ import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import type { CallOptions } from '../base/keyValue';
 import { listAt, numberAt, textAt, timeAt, tryParseJson } from './json';
-import { kindOfResource, placesOf } from './objectKinds';
+import { kindOfResource, placesOfKind } from './objectKinds';
 import { describeGroupedKey } from './registryObjects';
 import type { EtcdPrefixes } from './registryPath';
 
@@ -33,7 +33,7 @@ export interface AuditEntry {
   readonly isTimedOut: boolean;
 }
 
-export interface FoundUser {
+export interface AuditUser {
   /** Several if the requests of several users match. */
   readonly names: readonly string[];
   readonly impersonator?: string | undefined;
@@ -221,14 +221,14 @@ function entryOf(line: string): AuditEntry | undefined {
 const httpStatus = { created: 201, gatewayTimeout: 504 } as const;
 
 /** Returns the key of the object of an entry, relative to the prefix of its API server. */
-export function keyPathOf({ group, resource, namespace, name }: AuditEntry): string {
+export function keyPathOfAuditEntry({ group, resource, namespace, name }: AuditEntry): string {
   const kind = kindOfResource(resource);
-  const { paths, isGuess } = placesOf({ kind: kind ?? '', group, namespace: namespace || undefined, name });
+  const { paths, isGuess } = placesOfKind({ kind: kind ?? '', group, namespace: namespace || undefined, name });
   return (!isGuess && paths[0]) || [group, resource, namespace, name].filter(Boolean).join('/');
 }
 
-/** By {@link idOfEntry}, each list in the order of time. */
-export type EntriesById = ReadonlyMap<string, readonly AuditEntry[]>;
+/** By {@link idOfAuditEntry}, each list in the order of time. */
+export type AuditEntriesById = ReadonlyMap<string, readonly AuditEntry[]>;
 
 export interface SoughtWrite {
   readonly key: Uint8Array;
@@ -244,7 +244,7 @@ export interface SoughtWrite {
 }
 
 /** Identifies the object of an entry. */
-export function idOfEntry({
+export function idOfAuditEntry({
   group,
   resource,
   namespace,
@@ -254,9 +254,9 @@ export function idOfEntry({
 }
 
 /** Returns the ids of the entries that can be about a key: those with its name, then those without a name. */
-export function idsOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): readonly string[] {
+export function auditIdsOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): readonly string[] {
   const { resource, group = '', namespace = '', name } = describeGroupedKey(key, etcdPrefixes) ?? {};
-  return resource && name ? [name, ''].map(each => idOfEntry({ group, resource, namespace, name: each })) : [];
+  return resource && name ? [name, ''].map(each => idOfAuditEntry({ group, resource, namespace, name: each })) : [];
 }
 
 /**
@@ -266,11 +266,15 @@ const tolerance = 1000;
 const maxNames = 3;
 
 /** Returns who has made a write; undefined if no entry matches, as for a direct write to etcd. */
-export function findUser(entries: EntriesById, write: SoughtWrite, etcdPrefixes: EtcdPrefixes): FoundUser | undefined {
+export function findAuditUser(
+  entries: AuditEntriesById,
+  write: SoughtWrite,
+  etcdPrefixes: EtcdPrefixes,
+): AuditUser | undefined {
   const { action, revision, writer, from = 0, to: end = Number.POSITIVE_INFINITY, isStatus = false } = write;
   // Kubernetes cuts off the fractions of a second.
   const to = end === from ? end + 999 : end;
-  const own = idsOfKey(write.key, etcdPrefixes).flatMap(id => entries.get(id) ?? []);
+  const own = auditIdsOfKey(write.key, etcdPrefixes).flatMap(id => entries.get(id) ?? []);
   // A request that changes nothing returns the revision of the write before it, and so does a deletion.
   const [exact, ...later] =
     action === 'deleted' ? [] : own.filter(entry => entry.revision === `${revision}` && entry.subresource !== 'scale');

@@ -2,7 +2,7 @@
 
 import { isReadableAtRest } from './atRestLabel';
 import type { DecodedValue } from './decodedValue';
-import { corruptions } from './decodingProblem';
+import { corruptionProblems } from './decodingProblem';
 import { isResourceName } from './registryObjects';
 import type { RegistryKey } from './registryPath';
 import { resourceNameOf } from './registryPath';
@@ -24,7 +24,7 @@ export function corruptedAt({ format, apiVersion, kind, problem, value }: Decode
     return undefined;
   }
   if (problem) {
-    return corruptions.has(problem.code) ? problem.offset : undefined;
+    return corruptionProblems.has(problem.code) ? problem.offset : undefined;
   }
   return apiVersion === undefined || kind === undefined ? 0 : undefined;
 }

@@ -4,7 +4,7 @@ import type { JsonObject, JsonValue } from './json';
 import { isJsonObject, objectAt } from './json';
 
 /** An entry, and how a document shows it. */
-export interface ShownEntry {
+export interface ShownDataEntry {
   readonly name: string;
   /** True if the document has its bytes in hexadecimal. */
   readonly isBinary: boolean;
@@ -20,14 +20,20 @@ const dataFields: ReadonlyMap<unknown, readonly (readonly [field: string, isBase
 ]);
 
 /** Returns true for a kind that has entries. */
-export function hasEntries({ apiVersion, kind }: { readonly apiVersion?: unknown; readonly kind?: unknown }): boolean {
+export function hasDataEntries({
+  apiVersion,
+  kind,
+}: {
+  readonly apiVersion?: unknown;
+  readonly kind?: unknown;
+}): boolean {
   return apiVersion === 'v1' && dataFields.has(kind);
 }
 
 /** Returns the entries of a Secret or a ConfigMap whose bytes are known exactly; none for any other value. */
-export function entriesOf(object: JsonValue | undefined): ReadonlyMap<string, Uint8Array> {
+export function dataEntriesOf(object: JsonValue | undefined): ReadonlyMap<string, Uint8Array> {
   const entries = new Map<string, Uint8Array>();
-  if (isJsonObject(object) && hasEntries(object)) {
+  if (isJsonObject(object) && hasDataEntries(object)) {
     for (const [field, isBase64] of dataFields.get(object.kind) ?? []) {
       for (const [name, value] of Object.entries(objectAt(object, field))) {
         const bytes = entryName.test(name) && !entries.has(name) ? bytesOf(value ?? '', isBase64) : undefined;
@@ -67,8 +73,8 @@ export function isEditableAsText(bytes: Uint8Array): boolean {
 }
 
 /** Returns a Secret or a ConfigMap in which an entry has new bytes; undefined if the object cannot have this entry. */
-export function withEntry(object: JsonValue | undefined, name: string, bytes: Uint8Array): JsonObject | undefined {
-  if (!isJsonObject(object) || !hasEntries(object) || !entryName.test(name)) {
+export function withDataEntry(object: JsonValue | undefined, name: string, bytes: Uint8Array): JsonObject | undefined {
+  if (!isJsonObject(object) || !hasDataEntries(object) || !entryName.test(name)) {
     return undefined;
   }
   const text = textFromBytes(bytes);

@@ -14,7 +14,7 @@ import { isIntact } from './internal/protobuf/isIntact';
 import type { JsonObject, JsonValue } from './json';
 import { childOf, isJsonObject, objectAt } from './json';
 import type { Envelope } from './objectEnvelope';
-import { hasEnvelope, readEnvelope, readerOfMessage } from './objectEnvelope';
+import { hasEnvelope, readEnvelope, readerInsideEnvelope } from './objectEnvelope';
 import type { DecodingCheck } from './schema';
 import { findKind } from './schema';
 import { WireReader } from './wireReader';
@@ -66,7 +66,7 @@ export function decodeValue(_key: Uint8Array, value: Uint8Array): DecodedValue {
 export function decodeValueMetadata(value: Uint8Array): JsonObject | undefined {
   try {
     if (hasEnvelope(value)) {
-      return decodeMetadata(readerOfMessage(value));
+      return decodeMetadata(readerInsideEnvelope(value));
     }
   } catch {
     return undefined;

@@ -16,7 +16,10 @@ export type ProblemCode =
   | 'outOfRange'
   | 'badQuantity'
   | 'badJson'
-  /** Invalid CBOR, or CBOR that Kubernetes neither writes nor reads: a duplicate name, `undefined`, numbers of arbitrary size. */
+  /**
+   * Invalid CBOR, or CBOR that Kubernetes neither writes nor reads: a duplicate name, `undefined`, numbers of arbitrary
+   * size.
+   */
   | 'badCbor'
   /** A Kubernetes envelope without a required part. */
   | 'badEnvelope'
@@ -24,7 +27,7 @@ export type ProblemCode =
   | 'tooLarge';
 
 /** Problems that also prevent an API server from reading the value. */
-export const corruptions: ReadonlySet<ProblemCode> = new Set<ProblemCode>([
+export const corruptionProblems: ReadonlySet<ProblemCode> = new Set<ProblemCode>([
   'truncated',
   'badVarint',
   'badTag',
@@ -71,6 +74,7 @@ export function problemOf(error: unknown): Problem {
 }
 
 /**
- * Maximum nesting of messages, lists and objects. The deepest real objects are schemas of custom resources, well below 100.
+ * Maximum nesting of messages, lists and objects. The deepest real objects are schemas of custom resources, well below
+ * 100.
  */
 export const maxNesting = 200;

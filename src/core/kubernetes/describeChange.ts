@@ -4,7 +4,7 @@ import { equalBytes } from '../base/bytes';
 import type { AtRestNames } from './atRestLabel';
 import type { DecodedValue } from './decodedValue';
 import type { FieldChanges } from './fieldChanges';
-import { compareObjects } from './fieldChanges';
+import { findFieldChanges } from './fieldChanges';
 import { changedLines, hasLines, withoutLastBreaks } from './internal/lineChanges';
 import type { JsonObject } from './json';
 import type { EtcdPrefixes } from './registryPath';
@@ -15,11 +15,11 @@ import type { ChangePath } from './shownValue';
 import { shownPair, wholeObject } from './shownValue';
 import { decodeContent } from './unpackValue';
 import type { WriteOrigin } from './writeOrigin';
-import { fieldsEntries, newest, ownsField, writeOrigin } from './writeOrigin';
+import { managedFieldsEntries, newest, ownsField, writeOrigin } from './writeOrigin';
 
 /** Returns the name of the manager that owns a field. Of several, the newest. */
 function managerOf(object: JsonObject, path: ChangePath): string | undefined {
-  return newest(fieldsEntries(object).filter(entry => ownsField(entry, path)))?.manager.name;
+  return newest(managedFieldsEntries(object).filter(entry => ownsField(entry, path)))?.manager.name;
 }
 
 /**
@@ -47,7 +47,9 @@ export type ValueChange =
   | { readonly what: 'text'; readonly before: string; readonly after: string }
   /** Encrypted at rest before the write, after it or both, so the content cannot be compared. */
   | { readonly what: 'encrypted'; readonly before?: AtRestNames; readonly after?: AtRestNames }
-  /** The bytes differ, and there are no details: the values are not objects, are secret, or are too large to compare. */
+  /**
+   * The bytes differ, and there are no details: the values are not objects, are secret, or are too large to compare.
+   */
   | { readonly what: 'bytes' };
 
 /** What one write changed in a value, and who wrote it. */
@@ -169,7 +171,7 @@ function changeOf(
   }
   const objects = { before: wholeObject(decoded.before), after: wholeObject(decoded.after) };
   if (objects.before && objects.after) {
-    const { fields, omitted, places } = compareObjects({
+    const { fields, omitted, places } = findFieldChanges({
       before: objects.before,
       after: objects.after,
       isSecret,

@@ -75,7 +75,7 @@ interface Walk {
  * element of `status` or `metadata` that only moved is not a change. `metadata.managedFields` is omitted: it changes
  * with everything else.
  */
-export function compareObjects({ before, after, isSecret, hidesAll = false, max }: ComparedObjects): ComparedFields {
+export function findFieldChanges({ before, after, isSecret, hidesAll = false, max }: ComparedObjects): ComparedFields {
   const walk: Walk = {
     found: [],
     omitted: 0,

@@ -7,7 +7,7 @@ import type { FieldPath, JsonValue } from './json';
 import { writeJson } from './renderValue';
 import { shownPathText } from './shownValue';
 import type { TextNode, TextRange } from './textNode';
-import { valueOfNode } from './textNode';
+import { valueOfTextNode } from './textNode';
 import { writeYaml } from './writeYaml';
 
 export interface FieldLine {
@@ -47,7 +47,7 @@ export function fieldLines(text: string, root: TextNode): ReadonlyMap<number, Fi
 
 /** Returns the line of a changed field, counted from 0; undefined if the text does not have it. */
 export function lineOfChange(text: string, root: TextNode, change: FieldChange): number | undefined {
-  const object = valueOfNode(root);
+  const object = valueOfTextNode(root);
   for (const [line, { path, value }] of fieldLines(text, root)) {
     const parts = namedParts(object, path);
     // A list element shares its line with its first field.

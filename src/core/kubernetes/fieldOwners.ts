@@ -6,8 +6,8 @@
 import { getOrCreate } from '../base/collections';
 import type { FieldPath, JsonObject, JsonValue } from './json';
 import { childOf, isJsonObject, tryParseJson } from './json';
-import type { FieldManager, FieldsEntry } from './writeOrigin';
-import { fieldsEntries, timeOf } from './writeOrigin';
+import type { FieldManager, ManagedFieldsEntry } from './writeOrigin';
+import { managedFieldsEntries, timeOf } from './writeOrigin';
 
 export interface FieldOwner {
   readonly manager: FieldManager;
@@ -22,7 +22,7 @@ export interface FieldOwner {
   readonly isLikely: boolean;
 }
 
-const knownEntries = new WeakMap<JsonObject, readonly FieldsEntry[]>();
+const knownEntries = new WeakMap<JsonObject, readonly ManagedFieldsEntry[]>();
 
 /**
  * Returns the managers of a field: several if they applied the same value, none if the API server set it or does not
@@ -32,8 +32,8 @@ export function fieldOwners(object: JsonValue | undefined, path: FieldPath): rea
   if (!isJsonObject(object) || path.length === 0) {
     return [];
   }
-  const entries = getOrCreate(knownEntries, object, () => fieldsEntries(object));
-  const owners = (found: readonly { readonly entry: FieldsEntry }[], isLikely: boolean) =>
+  const entries = getOrCreate(knownEntries, object, () => managedFieldsEntries(object));
+  const owners = (found: readonly { readonly entry: ManagedFieldsEntry }[], isLikely: boolean) =>
     found.map(({ entry }) => ({ manager: entry.manager, time: timeOf(entry), isLikely }));
   let found = entries.map(entry => ({ entry, fields: entry.fields }));
   let value: JsonValue | undefined = object;

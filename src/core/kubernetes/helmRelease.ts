@@ -3,7 +3,7 @@ import type { JsonValue } from './json';
 import { textAt } from './json';
 
 /** How gzip begins in base64. */
-export const packedReleaseStart = 'H4sI';
+export const helmReleaseStart = 'H4sI';
 
 /**
  * Returns true for a ConfigMap with a Helm release, as `HELM_DRIVER=configmap` writes it (helm/helm,
@@ -12,5 +12,5 @@ export const packedReleaseStart = 'H4sI';
  */
 export function isHelmConfigMap(object: JsonValue | undefined): boolean {
   const release = textAt(object, 'kind') === 'ConfigMap' && textAt(object, 'data', 'release');
-  return typeof release === 'string' && release.startsWith(packedReleaseStart);
+  return typeof release === 'string' && release.startsWith(helmReleaseStart);
 }

@@ -24,8 +24,8 @@ interface Span {
 const maxCredentials = 100;
 
 /**
- * Returns a text in which each credential is replaced, and so are its copies, quoted Secrets and text that looks random.
- * All front ends use it for every message that a cluster or a log has supplied.
+ * Returns a text in which each credential is replaced, and so are its copies, quoted Secrets and text that looks
+ * random. All front ends use it for every message that a cluster or a log has supplied.
  *
  * A password can contain any character. So unless a format or a quote says where a credential ends, the rest of the
  * text is hidden too. Call it before a text is shortened or joined into one line. It takes time in proportion to the
@@ -62,7 +62,7 @@ export function hideCredentials(text: string, options: HideOptions = {}): string
  * Returns a text whose URLs have no user and no password, so that they remain valid addresses for a command. Text that
  * is shown also requires {@link hideCredentials}.
  */
-export function withoutUsers(text: string): string {
+export function withoutUrlCredentials(text: string): string {
   let result = '';
   let copied = 0;
   for (const { start, value } of findUrlUsers(text)) {

@@ -11,7 +11,7 @@ const maxNamed = 20;
 const plainName = /^[a-z0-9][a-z0-9.-]*$/;
 
 /** Returns true if a name can be part of a command. Anybody can write a key with another one. */
-export function isPlainName(name: string): boolean {
+export function isSafeForKubectl(name: string): boolean {
   return plainName.test(name);
 }
 
@@ -38,7 +38,9 @@ export function objectCommands(
   const objects = keys.flatMap(key => namedByKubectl(key) ?? []);
   const isPlain = objects.every(
     object =>
-      isResourceName(resourceNameOf(object)) && isPlainName(object.name) && isPlainName(object.namespace ?? 'default'),
+      isResourceName(resourceNameOf(object)) &&
+      isSafeForKubectl(object.name) &&
+      isSafeForKubectl(object.namespace ?? 'default'),
   );
   if (!isPlain || count === 0 || count > maxNamed || objects.length !== count) {
     return undefined;
@@ -69,7 +71,7 @@ export function clearStatusCommand(key: Uint8Array, path: readonly string[]): st
  */
 export function listCommand(keys: readonly Uint8Array[], namespace: string): string | undefined {
   const resources = new Set(keys.flatMap(key => namedByKubectl(key) ?? []).map(resourceNameOf));
-  return resources.size > 0 && [...resources].every(isResourceName) && isPlainName(namespace)
+  return resources.size > 0 && [...resources].every(isResourceName) && isSafeForKubectl(namespace)
     ? `kubectl get ${[...resources].join(',')} --namespace ${namespace}`
     : undefined;
 }
@@ -82,7 +84,7 @@ export function listCommand(keys: readonly Uint8Array[], namespace: string): str
  */
 export function finalizeCommand(key: Uint8Array, finalizer?: 'kubernetes'): string | undefined {
   const { what, name = '' } = namedByKubectl(key) ?? {};
-  if (what !== 'namespace' || !isPlainName(name)) {
+  if (what !== 'namespace' || !isSafeForKubectl(name)) {
     return undefined;
   }
   const list = finalizer ? '[$finalizer]' : '[]';
@@ -99,7 +101,7 @@ export function finalizeCommand(key: Uint8Array, finalizer?: 'kubernetes'): stri
  * name does not fit.
  */
 export function reserveVolumeCommand(name: string): string | undefined {
-  return isPlainName(name)
+  return isSafeForKubectl(name)
     ? `kubectl patch persistentvolume ${name} --type=merge --patch 'spec: {claimRef: {uid: null, resourceVersion: null}}'`
     : undefined;
 }

@@ -9,7 +9,7 @@ import { addressNotes, cleanedFields } from './internal/manifests/cleanedFields'
 import { currentDefinition } from './internal/manifests/currentDefinition';
 import { isJsonObject, type JsonObject, objectAt, objectsAt, textAt } from './json';
 import { filterFields, withField, withoutFields } from './objectCopies';
-import { groupOf, placesOf } from './objectKinds';
+import { groupOfApiVersion, placesOfKind } from './objectKinds';
 import { writeYaml } from './writeYaml';
 
 /**
@@ -37,12 +37,12 @@ const placeOfOthers = order.indexOf('-');
 
 /** Returns the place of a kind among all others in a file for `kubectl apply`. */
 function placeOfKind(apiVersion: string, kind: string): number {
-  if (kind === 'OAuthClient' && groupOf(apiVersion) === 'oauth.openshift.io') {
+  if (kind === 'OAuthClient' && groupOfApiVersion(apiVersion) === 'oauth.openshift.io') {
     // It has a secret.
     return places.get('Secret') ?? placeOfOthers;
   }
   // Other groups use the same names: Knative has a Service of its own.
-  return (isBuiltInGroup(groupOf(apiVersion)) ? places.get(kind) : undefined) ?? placeOfOthers;
+  return (isBuiltInGroup(groupOfApiVersion(apiVersion)) ? places.get(kind) : undefined) ?? placeOfOthers;
 }
 
 /** Returns true for the groups of Kubernetes itself. Custom resources can be in a group below `k8s.io` too. */
@@ -105,7 +105,7 @@ export function manifestOf(
   if (structure) {
     return { omitted: 'unknownKind' };
   }
-  if (isMadeAnew(object, groupOf(apiVersion), kind)) {
+  if (isMadeAnew(object, groupOfApiVersion(apiVersion), kind)) {
     return { omitted: 'made' };
   }
   if (isFinished(object, kind)) {
@@ -115,7 +115,7 @@ export function manifestOf(
     return { omitted: 'deceptive' };
   }
   const current = kind === 'CustomResourceDefinition' ? currentDefinition(object) : object;
-  const { object: cleaned, notes } = isBuiltInGroup(groupOf(apiVersion))
+  const { object: cleaned, notes } = isBuiltInGroup(groupOfApiVersion(apiVersion))
     ? cleanedFields(current, kind)
     : { object: current, notes: [] };
   return {
@@ -142,12 +142,12 @@ interface Identity {
  */
 function isInPlace(key: Uint8Array, { apiVersion, kind, metadata }: Identity): boolean {
   const text = textFromBytes(key) ?? '';
-  const group = groupOf(apiVersion);
+  const group = groupOfApiVersion(apiVersion);
   const { name, namespace } = metadata;
   if (typeof name !== 'string' || (namespace !== undefined && typeof namespace !== 'string')) {
     return false;
   }
-  const { paths, isGuess } = placesOf({ kind, group, namespace, name });
+  const { paths, isGuess } = placesOfKind({ kind, group, namespace, name });
   // The directory of a custom resource has its plural, which its definition chooses.
   return isGuess
     ? text.includes(`/${group}/`) && text.endsWith(`/${namespace === undefined ? name : `${namespace}/${name}`}`)
@@ -237,7 +237,7 @@ function isOwned(metadata: JsonObject, kind: string): boolean {
   if (kind === 'ReplicationController' && owner.kind === 'DeploymentConfig') {
     return true;
   }
-  if (!isBuiltInGroup(groupOf(owner.apiVersion))) {
+  if (!isBuiltInGroup(groupOfApiVersion(owner.apiVersion))) {
     return false;
   }
   return ownedKinds.has(kind) || owner.kind === 'Pod';

@@ -1,4 +1,4 @@
-import { compareObjects, nameOfElement } from './fieldChanges';
+import { findFieldChanges, nameOfElement } from './fieldChanges';
 import { type FieldShape, shapeOfKind } from './fieldShapes';
 import {
   childOf,
@@ -13,7 +13,7 @@ import {
 import { type ChangePath, shownPathText } from './shownValue';
 
 /** The changes that a user and a different client made to the same object. Fields are named as in `spec.replicas`. */
-export interface ChangedFields {
+export interface MergedFields {
   /** The fields that both changed, to different values. */
   readonly conflicts: readonly string[];
   /** The paths of the conflicts that the other client removed. They return as a whole. */
@@ -21,7 +21,7 @@ export interface ChangedFields {
   readonly mine: readonly string[];
 }
 
-export interface MergedChanges extends ChangedFields {
+export interface MergedChanges extends MergedFields {
   /** Has the changes of both, and the values of `mine` for the conflicts. */
   readonly object: JsonObject;
 }
@@ -64,7 +64,7 @@ export function mergeChanges(
 }
 
 function changedFields(before: JsonObject, after: JsonObject): readonly string[] {
-  const { fields } = compareObjects({ before, after, isSecret: true, max: maxNamed });
+  const { fields } = findFieldChanges({ before, after, isSecret: true, max: maxNamed });
   return [...new Set(fields.map(({ path }) => path))];
 }
 

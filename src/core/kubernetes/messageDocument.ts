@@ -22,7 +22,7 @@ import { readText } from './internal/encode/readYamlText';
 import { findMessageProblems, libraryValue } from './internal/messages/messageProblems';
 import { childOf, isJsonObject, type JsonValue } from './json';
 import { measureMessageFit } from './messageFit';
-import { descriptorOf, type MessageType, registryOf } from './messageType';
+import { type MessageType, messageTypeDescriptor, messageTypeRegistry } from './messageType';
 import { decodeContent, isTooLargeToUnpack } from './unpackValue';
 import { writeYaml } from './writeYaml';
 
@@ -50,7 +50,10 @@ const maxNamesAtOnce = 64 * 1024;
 
 /** Returns true if a small value that is not packed has a short text. */
 export function hasShortText(value: Uint8Array, type: MessageType): boolean {
-  return measureMessageFit(value, descriptorOf(type), registryOf(type.schema)).namesLength <= maxNamesAtOnce;
+  return (
+    measureMessageFit(value, messageTypeDescriptor(type), messageTypeRegistry(type.schema)).namesLength <=
+    maxNamesAtOnce
+  );
 }
 
 /**
@@ -64,8 +67,8 @@ function readMessage(
   maxUnpacked?: number,
   maxNames = maxNamesLength,
 ): ReadMessage | undefined {
-  const descriptor = descriptorOf(type);
-  const registry = registryOf(type.schema);
+  const descriptor = messageTypeDescriptor(type);
+  const registry = messageTypeRegistry(type.schema);
   const content = decodeContent(emptyBytes, value, undefined, maxUnpacked);
   // Snappy has no signature: the bytes 08 1c are both the number 28 in field 1 and the beginning of eight packed bytes.
   const mayBePacked =
@@ -123,8 +126,8 @@ export function readableChange(change: ChangedValue, type: MessageType): Changed
  * @throws {EditError} with the position of each problem.
  */
 export function encodeMessageText(text: string, type: MessageType, stored?: Uint8Array): Uint8Array {
-  const descriptor = descriptorOf(type);
-  const registry = registryOf(type.schema);
+  const descriptor = messageTypeDescriptor(type);
+  const registry = messageTypeRegistry(type.schema);
   const problems = new ProblemList(text);
   const node = readText(text, 'yaml', problems, true);
   const before = stored && readMessage(stored, type);

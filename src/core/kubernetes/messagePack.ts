@@ -2,7 +2,7 @@ import { decode, encode } from '@msgpack/msgpack';
 import { equalBytes } from '../base/bytes';
 import { readJsonText } from './internal/encode/jsonText';
 import { ProblemList } from './internal/encode/problemList';
-import { valueOfNode } from './textNode';
+import { valueOfTextNode } from './textNode';
 
 export interface MessagePackText {
   /** JSON. */
@@ -32,7 +32,7 @@ export function messagePackOf(text: string): Uint8Array {
   const problems = new ProblemList(text);
   const node = readJsonText(text, problems);
   problems.throwIfAny();
-  return encode(valueOfNode(node), { useBigInt64: true, maxDepth: 200 });
+  return encode(valueOfTextNode(node), { useBigInt64: true, maxDepth: 200 });
 }
 
 /**

@@ -39,7 +39,7 @@ const wildcard = '*';
  * Returns true if a key begins with a prefix, in which a `*` between slashes stands for any one segment. Vitess, for
  * example, names the type of a value at the end of its key.
  */
-export function matchesPrefix(key: Uint8Array, prefix: string): boolean {
+export function matchesMessagePrefix(key: Uint8Array, prefix: string): boolean {
   const wanted = prefix.split('/');
   const segments = Buffer.from(key).toString().split('/', wanted.length);
   return (
@@ -66,7 +66,7 @@ const wellKnownFiles = [
 const registries = new LRUCache<string, Registry>({ max: 16 });
 
 /** Returns the types of a schema. @throws Error if the descriptors are not valid, or lack a type that they use. */
-export function registryOf({ descriptors, digest }: MessageSchema): Registry {
+export function messageTypeRegistry({ descriptors, digest }: MessageSchema): Registry {
   let registry = registries.get(digest);
   if (!registry) {
     const set = fromBinary(FileDescriptorSetSchema, descriptors);
@@ -81,15 +81,15 @@ export function registryOf({ descriptors, digest }: MessageSchema): Registry {
   return registry;
 }
 
-export function descriptorOf({ name, schema }: MessageType): DescMessage {
-  const descriptor = registryOf(schema).getMessage(name);
+export function messageTypeDescriptor({ name, schema }: MessageType): DescMessage {
+  const descriptor = messageTypeRegistry(schema).getMessage(name);
   if (!descriptor) {
     throw new Error('The schema does not define the type.');
   }
   return descriptor;
 }
 
-export interface SchemaFile {
+export interface MessageSchemaFile {
   readonly schema: MessageSchema;
   /** The full names of the messages that have fields, without the well-known types. */
   readonly messageNames: readonly string[];

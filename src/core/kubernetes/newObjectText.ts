@@ -8,7 +8,7 @@ import type { EditLanguage } from './internal/encode/readYamlText';
 import { currentDefinition } from './internal/manifests/currentDefinition';
 import type { JsonObject } from './json';
 import { objectAt, objectsAt } from './json';
-import { groupOf, kindOfResource, placeOfKey } from './objectKinds';
+import { groupOfApiVersion, kindOfResource, placeOfKey } from './objectKinds';
 import { objectOfKey } from './registryObjects';
 import type { EtcdPrefixes } from './registryPath';
 import { renderJson, renderYaml } from './renderValue';
@@ -39,11 +39,11 @@ export function newObjectText(
   }
   const kind = kindOfResource(resource);
   const template = kind === undefined ? undefined : findTemplate(kind);
-  if (kind === undefined || template === undefined || groupOf(template.apiVersion) !== group) {
+  if (kind === undefined || template === undefined || groupOfApiVersion(template.apiVersion) !== group) {
     return undefined;
   }
   // Every API server reads a stable version. Of the others, it reads the one that it has already stored.
-  const isUsed = type?.kind === kind && groupOf(type.apiVersion) === group && findKind(type.apiVersion, kind);
+  const isUsed = type?.kind === kind && groupOfApiVersion(type.apiVersion) === group && findKind(type.apiVersion, kind);
   const apiVersion = isUsed && !stableVersion.test(template.apiVersion) ? type.apiVersion : template.apiVersion;
   return text({ apiVersion, kind, metadata, ...template.fields(name) }, language);
 }

@@ -84,7 +84,7 @@ function readField(reader: WireReader, envelope: { -readonly [Name in keyof Enve
  *
  * @throws {ProblemError} if the bytes after the prefix are not an envelope.
  */
-export function readerOfMessage(value: Uint8Array): WireReader {
+export function readerInsideEnvelope(value: Uint8Array): WireReader {
   const reader = new WireReader(value, magic.length);
   let start = value.length;
   let end = value.length;

@@ -76,7 +76,7 @@ const maxNameLength = 1024;
  * Returns where an object may be stored, relative to a registry prefix. Returns no paths if its name cannot be part of
  * a key, or if its kind requires a namespace and it has none.
  */
-export function placesOf({ kind, group, namespace, name }: ObjectName): ObjectPlaces {
+export function placesOfKind({ kind, group, namespace, name }: ObjectName): ObjectPlaces {
   if (!isSegment(name) || !isSegment(kind) || (namespace !== undefined && !isSegment(namespace))) {
     return { paths: [], isGuess: true };
   }
@@ -88,11 +88,11 @@ export function placesOf({ kind, group, namespace, name }: ObjectName): ObjectPl
   if (!group || !isSegment(group)) {
     return { paths: [], isGuess: true };
   }
-  const ofOpenShift = openShiftDirectory(pluralOf(kind), group);
+  const ofOpenShift = openShiftDirectory(pluralOfKind(kind), group);
   if (ofOpenShift !== undefined) {
     return { paths: [joined(ofOpenShift, namespace ?? '', name)], isGuess: false };
   }
-  const directory = `${group}/${pluralOf(kind)}`;
+  const directory = `${group}/${pluralOfKind(kind)}`;
   const inNamespace = namespace === undefined ? [] : [joined(directory, namespace, name)];
   return { paths: [...inNamespace, joined(directory, '', name)], isGuess: true };
 }
@@ -122,7 +122,7 @@ export function isKnownKind(kind: string): boolean {
 }
 
 /** Returns the plural of a kind in lowercase, as `kubectl` and custom resources form it. */
-export function pluralOf(kind: string): string {
+export function pluralOfKind(kind: string): string {
   const singular = kind.toLowerCase();
   if (/(?:s|x|z|ch|sh)$/.test(singular)) {
     return `${singular}es`;
@@ -144,7 +144,7 @@ function readKinds(): ReadonlyMap<string, KnownKind> {
   for (const [group, rows] of Object.entries(kindsByGroup)) {
     for (const row of rows.split(/\s+/)) {
       const [, mark, kind = '', directory] = /^(\+?)(\w+)(?:=(.+))?$/.exec(row) ?? [];
-      const resource = kind === 'Endpoints' ? 'endpoints' : pluralOf(kind);
+      const resource = kind === 'Endpoints' ? 'endpoints' : pluralOfKind(kind);
       const known = kinds.get(kind) ?? {
         groups: [],
         resource,
@@ -159,7 +159,7 @@ function readKinds(): ReadonlyMap<string, KnownKind> {
 }
 
 /** Returns the API group; empty for the core group. */
-export function groupOf(apiVersion = ''): string {
+export function groupOfApiVersion(apiVersion = ''): string {
   return apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
 }
 

@@ -2,7 +2,7 @@
  * Reads a search as kubectl would read its arguments: `svc`, `cm app-config`, `deploy/web -n shop`.
  */
 import { presentItems } from '../base/collections';
-import { pluralOf } from './objectKinds';
+import { pluralOfKind } from './objectKinds';
 import type { RegistryKey } from './registryPath';
 import { knownResources } from './registryPath';
 
@@ -86,7 +86,7 @@ function readingOf(words: readonly string[], index: number): KindReading {
   const [list = '', ...name] = (words[index] as string).split('/');
   const kinds = list.split(',').map(each => {
     const [kind = '', ...group] = each.split('.');
-    const resources = kind ? [kind, pluralOf(kind), shortNames.get(kind) ?? kind] : [];
+    const resources = kind ? [kind, pluralOfKind(kind), shortNames.get(kind) ?? kind] : [];
     // A short name is not that of a custom resource with the same plural, such as the services of Knative.
     const groups = shortNames.has(kind) && group.length === 0 ? /^[^.]*$|\.(k8s|openshift)\.io$/ : /^/;
     // Both groups of Events are stored in one place.

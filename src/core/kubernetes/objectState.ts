@@ -8,7 +8,7 @@ import { withoutMetadataField } from './objectCopies';
 import type { EtcdPrefixes } from './registryPath';
 import { decodeContent } from './unpackValue';
 import type { FieldManager } from './writeOrigin';
-import { fieldsEntries, writeOrigin } from './writeOrigin';
+import { managedFieldsEntries, writeOrigin } from './writeOrigin';
 
 /** What one revision of a key contains. */
 export interface ObjectState {
@@ -79,7 +79,7 @@ export function recordedWrite(
   const origin = writeOrigin({ before: before?.decoded, after: after.decoded, isNew: before === undefined });
   const { object } = after.decoded ?? {};
   // One request has one manager. An object that is created with several was restored or copied.
-  if (origin?.kind !== 'writer' || (!before && isJsonObject(object) && fieldsEntries(object).length > 1)) {
+  if (origin?.kind !== 'writer' || (!before && isJsonObject(object) && managedFieldsEntries(object).length > 1)) {
     return undefined;
   }
   // A time that goes backwards means that old bytes were written again, as by Undo or a restore. Their entries describe

@@ -9,7 +9,7 @@ import { ObjectText, scalarsOf, unquoted } from './objectText';
 import { referencesOf } from './references';
 import type { EtcdPrefixes } from './registryPath';
 
-export interface Cursor extends TextField {
+export interface ProposalCursor extends TextField {
   readonly text: ObjectText;
   /** True at the name of a field, or where one can begin. */
   readonly isAtName: boolean;
@@ -33,7 +33,7 @@ export const maxProposals = 500;
 const placeholder = 'placeholder';
 
 /** Returns undefined outside of fields, such as in comments and in strings of several lines. */
-export function cursorAt(source: string, line: number, column: number): Cursor | undefined {
+export function cursorAt(source: string, line: number, column: number): ProposalCursor | undefined {
   const lines = source.split(/\r\n|\r|\n/);
   const content = lines[line] ?? '';
   if (content.length > maxLine) {
@@ -66,13 +66,13 @@ export function cursorAt(source: string, line: number, column: number): Cursor |
 }
 
 /** Returns the field on the line of the cursor. */
-export function shapeAtCursor(root: FieldShape, cursor: Cursor): FieldShape | undefined {
+export function shapeAtCursor(root: FieldShape, cursor: ProposalCursor): FieldShape | undefined {
   const { path, text } = cursor;
   return shapeAt(root, path.slice(0, -1))?.child?.(path.at(-1) ?? '', scalarsOf(text.siblingsOf(cursor)));
 }
 
 /** Returns the fields that the object at the cursor does not have yet, or the values of the field at the cursor. */
-export function proposalsAt(root: FieldShape, cursor: Cursor): readonly Proposal[] {
+export function proposalsAt(root: FieldShape, cursor: ProposalCursor): readonly Proposal[] {
   const { text, path, entries, isAtName, isNew, place } = cursor;
   if (!isAtName) {
     return valueProposals(shapeAtCursor(root, cursor), text);
@@ -134,7 +134,7 @@ export interface NamedObjects {
 
 /** Returns undefined unless the value at the cursor is the name of a different object. */
 export function namedObjectsAt(
-  cursor: Cursor,
+  cursor: ProposalCursor,
   key: Uint8Array,
   column: number,
   etcdPrefixes: EtcdPrefixes,

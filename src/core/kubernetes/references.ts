@@ -6,7 +6,7 @@ import { nameFields, objectFields } from './internal/references/referenceRules';
 import type { FieldPath, JsonObject, JsonValue } from './json';
 import { fieldAt, isJsonObject, objectAt, textAt } from './json';
 import type { ObjectName } from './objectKinds';
-import { isKnownKind, kindOfResource, placesOf } from './objectKinds';
+import { isKnownKind, kindOfResource, placesOfKind } from './objectKinds';
 import type { EtcdPrefixes } from './registryPath';
 import { describeRegistryKey, registryOfKey } from './registryPath';
 
@@ -205,7 +205,7 @@ class ReferenceCollector {
   }
 
   private add(path: FieldPath, field: FieldPath, meant: ObjectName, isUncertain = false): void {
-    const { paths, isGuess } = placesOf(meant);
+    const { paths, isGuess } = placesOfKind(meant);
     const keys = paths
       .flatMap(place => this.prefixes.map(prefix => bytesFromText(`${prefix}/${place}`)))
       .filter(key => !equalBytes(key, this.key));
@@ -234,7 +234,7 @@ function prefixesAround(key: Uint8Array, self: ObjectName, etcdPrefixes: EtcdPre
     return prefixesOfRegistry(known);
   }
   // An API server can have any prefix (--etcd-prefix): it is the part of the key before the object's own path.
-  const own = placesOf(self).paths.find(place => text.endsWith(`/${place}`));
+  const own = placesOfKind(self).paths.find(place => text.endsWith(`/${place}`));
   return own === undefined ? [] : [text.slice(0, -own.length - 1)];
 }
 

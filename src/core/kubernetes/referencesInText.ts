@@ -61,7 +61,7 @@ export interface LocatedObject {
 }
 
 /** Maximum length in UTF-16 code units. Parsing YAML takes up to ten seconds per million, too long for a hover. */
-export const maxLocated = 256 * 1024;
+export const maxReferenceTextLength = 256 * 1024;
 
 /** Returns the field name or value at an offset of the text. Both of its ends are included. */
 export function placeAt({ places }: Pick<LocatedObject, 'places'>, offset: number): FieldPlace | undefined {

@@ -2,7 +2,7 @@
  * What an API server would say about an object. These are codes and facts; src/report/refusalText.ts has the sentences.
  */
 import type { FieldPath } from './json';
-import type { FormatName } from './stringFormats';
+import type { StringFormatName } from './stringFormats';
 
 type Bound = number | string;
 type NoFacts = Record<never, never>;
@@ -22,7 +22,7 @@ export interface RefusalFacts {
   notAllowed: NoFacts;
   wrongType: { readonly type: string };
   unknownField: NoFacts;
-  format: { readonly format: FormatName };
+  format: { readonly format: StringFormatName };
   pattern: { readonly pattern: string };
   tooSmall: { readonly min: Bound; readonly isExclusive?: boolean };
   tooLarge: { readonly max: Bound; readonly isExclusive?: boolean };

@@ -18,7 +18,7 @@ import { openShiftText } from './internal/schema/openShift.generated';
 import { schemaText } from './internal/schema/schema.generated';
 
 /** The whole table: the messages of Kubernetes, and those of OpenShift's own API servers. */
-export const apiTable = schemaText + openShiftText;
+export const schemaTable = schemaText + openShiftText;
 
 const scalarTypeNames = ['string', 'bytes', 'bool', 'int32', 'int64', 'double'] as const;
 const specialTypeNames = ['Time', 'MicroTime', 'Duration', 'Quantity', 'IntOrString', 'RawJson'] as const;
@@ -119,10 +119,10 @@ function readPackages(): Index {
   const byApiVersion = new Map<string, Package>();
   // The table begins with a package line that has no line break before it.
   for (let lineStart = 'package '.length; lineStart >= packageLine.length - 1; ) {
-    const next = apiTable.indexOf(packageLine, lineStart);
-    const lineEnd = apiTable.indexOf('\n', lineStart);
-    const [name = '', apiVersion = ''] = apiTable.slice(lineStart, lineEnd).split(' ');
-    const found = { name, apiVersion, start: lineEnd + 1, end: next < 0 ? apiTable.length : next + 1 };
+    const next = schemaTable.indexOf(packageLine, lineStart);
+    const lineEnd = schemaTable.indexOf('\n', lineStart);
+    const [name = '', apiVersion = ''] = schemaTable.slice(lineStart, lineEnd).split(' ');
+    const found = { name, apiVersion, start: lineEnd + 1, end: next < 0 ? schemaTable.length : next + 1 };
     byName.set(name, found);
     byApiVersion.set(apiVersion, found);
     lineStart = next < 0 ? -1 : next + packageLine.length;
@@ -140,7 +140,7 @@ const messageLine = /^([A-Z]\w*)(?: (\w+))?\n((?:\d.*\n)*)/gm;
 
 function readEntries({ start, end }: Package): ReadonlyMap<string, Entry> {
   const entries = new Map<string, Entry>();
-  for (const match of apiTable.slice(start, end).matchAll(messageLine)) {
+  for (const match of schemaTable.slice(start, end).matchAll(messageLine)) {
     const [whole, name = '', mark = '', fields = ''] = match;
     const entryEnd = start + match.index + whole.length;
     entries.set(name, { mark, start: entryEnd - fields.length, end: entryEnd });
@@ -155,7 +155,7 @@ function readMessage(of: Package, name: string, entry: Entry): MessageType {
   const message: MessageType = { name: `${of.name}.${name}`, json, fields, alwaysPrinted };
   // Set before the fields are read, because messages can contain themselves.
   entry.message = message;
-  for (const line of apiTable.slice(entry.start, entry.end).split('\n')) {
+  for (const line of schemaTable.slice(entry.start, entry.end).split('\n')) {
     if (line !== '') {
       const field = readField(line, of.name);
       fields[field.number] = field;

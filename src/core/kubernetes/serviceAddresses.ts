@@ -2,7 +2,7 @@
 import type { JsonObject } from './json';
 import { objectAt, objectsAt } from './json';
 
-export interface Address {
+export interface ServiceAddress {
   /** The port of a node is one of `spec.ports`, or that of the health check. */
   readonly kind: 'clusterIp' | 'nodePort' | 'host';
   /** An IP address, a port, or a host with a path. */
@@ -12,10 +12,10 @@ export interface Address {
 }
 
 /** Maximum number of addresses of one object. */
-export const maxAddresses = 1000;
+export const maxServiceAddresses = 1000;
 
 /** Returns the cluster IPs and the node ports of a Service. */
-export function addressesOfService(object: JsonObject): readonly Address[] {
+export function addressesOfService(object: JsonObject): readonly ServiceAddress[] {
   const spec = objectAt(object, 'spec');
   const { clusterIPs, clusterIP, healthCheckNodePort } = spec;
   // A headless Service has the cluster IP "None".
@@ -28,7 +28,7 @@ export function addressesOfService(object: JsonObject): readonly Address[] {
   return [
     ...distinct(ips).map(text => ({ kind: 'clusterIp' as const, text })),
     ...distinct(ports).map(text => ({ kind: 'nodePort' as const, text })),
-  ].slice(0, maxAddresses);
+  ].slice(0, maxServiceAddresses);
 }
 
 function distinct(values: readonly unknown[]): readonly string[] {

@@ -116,4 +116,4 @@ export const stringFormats = {
   json: text => tryParseJson(text) !== undefined,
 } satisfies Record<string, (text: string) => boolean>;
 
-export type FormatName = keyof typeof stringFormats;
+export type StringFormatName = keyof typeof stringFormats;

@@ -35,16 +35,16 @@ export interface MapNode extends TextRange {
 export type TextNode = ScalarNode | ListNode | MapNode;
 
 /** Returns the value of a node. If two entries have the same name, the last one counts. */
-export function valueOfNode(node: TextNode): JsonValue {
+export function valueOfTextNode(node: TextNode): JsonValue {
   switch (node.kind) {
     case 'scalar':
       return node.value;
     case 'list':
-      return node.items.map(valueOfNode);
+      return node.items.map(valueOfTextNode);
     default: {
       const object: Record<string, JsonValue> = {};
       for (const { name, value } of node.entries) {
-        setProperty(object, name, valueOfNode(value));
+        setProperty(object, name, valueOfTextNode(value));
       }
       return object;
     }

@@ -40,7 +40,7 @@ interface OpenEntry {
 /**
  * Maximum number of entries. More are not useful: VS Code's own outline for JSON has 5,000 (`json.maxItemsComputed`).
  */
-export const maxEntries = 10_000;
+export const maxOutlineEntries = 10_000;
 /** Maximum number of levels. Kubernetes' own objects have fewer than 100. */
 const maxNesting = 200;
 
@@ -74,7 +74,7 @@ export function outlineOfText(text: string): readonly OutlineEntry[] {
     if (blank.test(content)) {
       continue;
     }
-    if (entries > maxEntries) {
+    if (entries > maxOutlineEntries) {
       rest = { ...finish(openEntry('', line, 0, 0), 0), kind: 'rest' };
       break;
     }
@@ -89,7 +89,7 @@ export function outlineOfText(text: string): readonly OutlineEntry[] {
     };
     let column = indent;
     let item = dash.exec(content.slice(column));
-    while (item && entries <= maxEntries) {
+    while (item && entries <= maxOutlineEntries) {
       const entry = openEntry('', line, column, column + 0.5);
       column += item[0].length;
       add({ ...entry, isItem: true, endColumn: entry.column + 1, value: content.slice(column) });
@@ -106,10 +106,10 @@ export function outlineOfText(text: string): readonly OutlineEntry[] {
 }
 
 /** Returns the entry at a path of names, such as `['metadata', 'name']`; undefined if there is none. */
-export function findEntry(outline: readonly OutlineEntry[], path: readonly string[]): OutlineEntry | undefined {
+export function findOutlineEntry(outline: readonly OutlineEntry[], path: readonly string[]): OutlineEntry | undefined {
   const [first, ...rest] = path;
   const found = outline.find(({ name }) => name === first);
-  return rest.length === 0 ? found : found && findEntry(found.children, rest);
+  return rest.length === 0 ? found : found && findOutlineEntry(found.children, rest);
 }
 
 function openEntry(name: string, line: number, column: number, depth: number): OpenEntry {

@@ -27,10 +27,10 @@ import { replacementsIn } from './internal/search/replaceText';
 import { callThread } from './internal/thread/callThread';
 import type { JsonObject } from './json';
 import type { MessageText } from './messageDocument';
-import type { MessageType, SchemaFile } from './messageType';
+import type { MessageSchemaFile, MessageType } from './messageType';
 import { findOneLineJson } from './plainJson';
 import type { LocatedReferences } from './referencesInText';
-import { maxLocated } from './referencesInText';
+import { maxReferenceTextLength } from './referencesInText';
 import type { Validation } from './refusal';
 import type { EtcdPrefixes } from './registryPath';
 import type { RenderOptions } from './renderValue';
@@ -163,7 +163,7 @@ export async function encodeMessageTextInThread(
 }
 
 /** Like `readSchemaFile`, but in a thread: the time that the parser takes grows faster than the size of a file. */
-export async function readSchemaFileInThread(path: string): Promise<SchemaFile> {
+export async function readSchemaFileInThread(path: string): Promise<MessageSchemaFile> {
   const result = await unlessTooLarge(callThread('readSchemaFile', path));
   if (!result || 'facts' in result) {
     throw new EtcdscopeError('file.unreadable', result?.facts ?? { path, reason: 'tooLarge', file: 'protobuf' });
@@ -200,7 +200,7 @@ export async function readNodesInThread(text: string, language: EditLanguage): P
   if (text.length <= maxAtOnce) {
     return readNodes(text, language);
   }
-  return text.length > maxLocated ? undefined : unlessTooLarge(callThread('readNodes', text, language));
+  return text.length > maxReferenceTextLength ? undefined : unlessTooLarge(callThread('readNodes', text, language));
 }
 
 /**

@@ -26,7 +26,7 @@ export interface FieldQuery {
 export type ValueQuery = TextQuery | FieldQuery;
 
 /** Why a text is not a condition. With `form`, it does not even resemble one. */
-export type ConditionProblem = 'form' | 'path' | 'combined' | 'pattern' | 'unit' | 'order';
+export type FieldQueryProblem = 'form' | 'path' | 'combined' | 'pattern' | 'unit' | 'order';
 
 /** Returns the condition in a text; undefined if it is none. Names can be in brackets: `data["a b"] = 1`. */
 export function parseFieldQuery(text: string): FieldQuery | undefined {
@@ -35,7 +35,7 @@ export function parseFieldQuery(text: string): FieldQuery | undefined {
 }
 
 /** Returns the condition in a text, or why it is none. */
-export function fieldQueryOrProblem(text: string): FieldQuery | ConditionProblem {
+export function fieldQueryOrProblem(text: string): FieldQuery | FieldQueryProblem {
   const [, typed, operator = '', value = ''] =
     /^\.?((?:\["[^"]+"\]|\[(?!")[^\]]*\]|[^\s=!<>~[])+) *(!=|>=|<=|==?|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
   if (typed === undefined) {
@@ -67,7 +67,7 @@ export function fieldQueryOrProblem(text: string): FieldQuery | ConditionProblem
  * Values that are rarely meant literally. They require quotes, because "nothing was found" would be taken for the
  * answer.
  */
-const doubtfulValues: readonly (readonly [RegExp, ConditionProblem])[] = [
+const doubtfulValues: readonly (readonly [RegExp, FieldQueryProblem])[] = [
   [/\s(and|or)\s|&&|\|\||, ?[\w./-]+ ?[=!<>~]/i, 'combined'],
   // A single `*` is a usual value in the rules of a Role.
   [/^[=~<>^]|.\*|\*.|\|/, 'pattern'],
@@ -94,7 +94,7 @@ export interface FoundField {
  * otherwise.
  * @throws EtcdscopeError `search.badPattern` with the fact `reason`.
  */
-export function patternOf({ kind, text, isCaseSensitive = false }: TextQuery): RegExp {
+export function patternOfQuery({ kind, text, isCaseSensitive = false }: TextQuery): RegExp {
   const source = kind === 'text' ? text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&') : text;
   try {
     return new RegExp(source, isCaseSensitive ? 'gmu' : 'gimu');

@@ -219,7 +219,12 @@ export class WireReader {
 /**
  * Calls `visit` for each field, and skips those for which it returns false. Returns false if the message is malformed.
  */
-export function readFields(reader: WireReader, start: number, end: number, visit: (tag: number) => boolean): boolean {
+export function readWireFields(
+  reader: WireReader,
+  start: number,
+  end: number,
+  visit: (tag: number) => boolean,
+): boolean {
   reader.narrow(start, end);
   try {
     while (reader.hasMore) {
@@ -239,5 +244,5 @@ export function readFields(reader: WireReader, start: number, end: number, visit
 
 /** Returns true if the bytes from `start` on are complete fields of a message. It does not examine their content. */
 export function hasWholeFields(bytes: Uint8Array, start = 0): boolean {
-  return readFields(new WireReader(bytes), start, bytes.length, () => false);
+  return readWireFields(new WireReader(bytes), start, bytes.length, () => false);
 }

@@ -19,7 +19,7 @@
  * backup or from history has the entries of earlier writes.
  */
 import type { DecodedValue } from './decodedValue';
-import { compareObjects } from './fieldChanges';
+import { findFieldChanges } from './fieldChanges';
 import type { JsonObject, JsonValue } from './json';
 import { childOf, isJsonObject, listAt, objectAt, textAt, timeAt, tryParseJson } from './json';
 import type { ChangePath, PathPart } from './shownValue';
@@ -63,9 +63,10 @@ export function writeOrigin({ before, after, isNew }: WrittenValue): WriteOrigin
   if (!object || !isKubernetes(object)) {
     return undefined;
   }
-  const entries = fieldsEntries(object);
+  const entries = managedFieldsEntries(object);
   const earlier = wholeObject(before);
-  const writer = isNew || earlier ? newest(entriesOfWrite(entries, earlier ? fieldsEntries(earlier) : [])) : undefined;
+  const writer =
+    isNew || earlier ? newest(entriesOfWrite(entries, earlier ? managedFieldsEntries(earlier) : [])) : undefined;
   if (writer && !(isNew && (isRestored(object, writer) || entries.some(({ manager }) => manager.subresource)))) {
     const time = timeOf(writer);
     return { kind: 'writer', manager: writer.manager, ...(time !== undefined && { time }) };
@@ -86,7 +87,7 @@ const maxRequest = 60_000;
 export const maxCreationDelay = 30_000;
 
 /** Returns true if an object that did not exist before was changed since its creation, and so was restored. */
-function isRestored({ metadata }: JsonObject, entry: FieldsEntry): boolean {
+function isRestored({ metadata }: JsonObject, entry: ManagedFieldsEntry): boolean {
   const created = timeAt(metadata, 'creationTimestamp') ?? Number.NaN;
   return (timeOf(entry) ?? 0) - created > maxRequest;
 }
@@ -95,18 +96,21 @@ function isKubernetes({ apiVersion, kind, metadata }: JsonObject): boolean {
   return typeof apiVersion === 'string' && typeof kind === 'string' && isJsonObject(metadata);
 }
 
-function entriesOfWrite(entries: readonly FieldsEntry[], earlier: readonly FieldsEntry[]): readonly FieldsEntry[] {
+function entriesOfWrite(
+  entries: readonly ManagedFieldsEntry[],
+  earlier: readonly ManagedFieldsEntry[],
+): readonly ManagedFieldsEntry[] {
   const times = new Map(earlier.map(({ identity, time }) => [identity, time]));
   return entries.filter(({ identity, time }) => time > (times.get(identity) ?? '') || !times.has(identity));
 }
 
 /** Returns the newest entry. Of several entries with the same time, returns the last one. */
-export function newest(entries: readonly FieldsEntry[]): FieldsEntry | undefined {
+export function newest(entries: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {
   const [first, ...others] = entries;
   return others.reduce((a, b) => (a && a.time > b.time ? a : b), first);
 }
 
-export function timeOf(entry: FieldsEntry | undefined): number | undefined {
+export function timeOf(entry: ManagedFieldsEntry | undefined): number | undefined {
   return timeAt(entry?.time);
 }
 
@@ -115,7 +119,7 @@ interface LastManager {
   readonly field?: string;
 }
 
-function newestManager(entries: readonly FieldsEntry[]): LastManager | undefined {
+function newestManager(entries: readonly ManagedFieldsEntry[]): LastManager | undefined {
   const last = newest(entries);
   // Nothing shows which of two clients was the last within one second.
   const rivals = entries.filter(({ time, manager }) => time === last?.time && manager.subresource !== 'status');
@@ -124,10 +128,12 @@ function newestManager(entries: readonly FieldsEntry[]): LastManager | undefined
 
 /** Returns the owner of the most informative changed field. If the field was removed, returns its previous owner. */
 function lastManager(before: JsonObject, after: JsonObject): LastManager | undefined {
-  const [first] = compareObjects({ before, after, isSecret: true, max: 1 }).places;
+  const [first] = findFieldChanges({ before, after, isSecret: true, max: 1 }).places;
   const owner =
     first &&
-    newest(fieldsEntries(first.what === 'removed' ? before : after).filter(entry => ownsField(entry, first.path)));
+    newest(
+      managedFieldsEntries(first.what === 'removed' ? before : after).filter(entry => ownsField(entry, first.path)),
+    );
   return owner && { manager: owner.manager, field: shownPathText(first.path) };
 }
 
@@ -139,7 +145,7 @@ export interface FieldManager {
 }
 
 /** An entry of `metadata.managedFields` (metav1.ManagedFieldsEntry), limited to what identifies a write. */
-export interface FieldsEntry {
+export interface ManagedFieldsEntry {
   readonly manager: FieldManager;
   /**
    * RFC 3339 in UTC with whole seconds, so that strings can be compared. Empty in entries of an apply that changed
@@ -162,7 +168,7 @@ const maxEntries = 200;
 const gatherers = new Set(['ancient-changes', 'before-first-apply']);
 
 /** Returns the entries of an object that name an actual manager. */
-export function fieldsEntries({ metadata }: JsonObject): readonly FieldsEntry[] {
+export function managedFieldsEntries({ metadata }: JsonObject): readonly ManagedFieldsEntry[] {
   return listAt(metadata, 'managedFields')
     .slice(0, maxEntries)
     .filter(isJsonObject)
@@ -170,7 +176,7 @@ export function fieldsEntries({ metadata }: JsonObject): readonly FieldsEntry[] 
     .filter(({ manager }) => manager.name !== '' && !gatherers.has(manager.name));
 }
 
-function entryOf({ manager, operation, apiVersion, subresource, time, fieldsV1 }: JsonObject): FieldsEntry {
+function entryOf({ manager, operation, apiVersion, subresource, time, fieldsV1 }: JsonObject): ManagedFieldsEntry {
   const name = textAt(manager) ?? '';
   const part = textAt(subresource) ?? '';
   return {
@@ -183,7 +189,7 @@ function entryOf({ manager, operation, apiVersion, subresource, time, fieldsV1 }
 }
 
 /** Returns true if a manager owns a field, either directly or as part of a field that it owns as a whole. */
-export function ownsField({ fields }: FieldsEntry, path: ChangePath): boolean {
+export function ownsField({ fields }: ManagedFieldsEntry, path: ChangePath): boolean {
   let owned: JsonValue | undefined = fields;
   for (const [depth, part] of path.entries()) {
     const below: JsonValue | undefined = isJsonObject(owned) ? memberOf(owned, part) : undefined;

@@ -5,8 +5,8 @@ import type { CertificateRole } from './nodeStep';
 export const manifestsFolder = '/etc/kubernetes/manifests';
 /** The kubelet reads every file in its folder, so a manifest waits outside of it. */
 export const stoppedManifestsFolder = '/etc/kubernetes/stopped';
-export const adminConfiguration = '/etc/kubernetes/admin.conf';
-export const adminKubectl = `kubectl --kubeconfig=${adminConfiguration} --request-timeout=10s`;
+export const kubeadmAdminConfiguration = '/etc/kubernetes/admin.conf';
+export const kubeadmKubectl = `kubectl --kubeconfig=${kubeadmAdminConfiguration} --request-timeout=10s`;
 
 /**
  * Sets `$server` to the settings of the API server, and `$keys` to the path of its EncryptionConfiguration. Both can be
@@ -22,7 +22,7 @@ export const findEncryptionConfiguration: Commands = [
 /** Kubespray links /etc/kubernetes/pki to /etc/kubernetes/ssl, and runs kubeadm with a separate etcd. */
 export const kubeadmCertificateFolders = ['/etc/kubernetes', '/etc/ssl/etcd'];
 
-export const pkiFolder = '/etc/kubernetes/pki';
+export const kubeadmPkiFolder = '/etc/kubernetes/pki';
 
 /**
  * The name of each certificate in the commands of kubeadm, and the paths of its pair and of its CA below {@link

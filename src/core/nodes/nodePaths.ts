@@ -13,7 +13,7 @@ export function findWorkFolder({ name }: NodeSetup, run: string): string {
     .slice(0, 100)}`;
 }
 
-export const snapshotFile = '"$work/snapshot.db"';
+export const nodeSnapshotFile = '"$work/snapshot.db"';
 
 export const createWorkFolder = '(umask 077 && mkdir -p "$work/bin")';
 
@@ -25,6 +25,6 @@ export function findServerFolder(program: Program): string {
 }
 
 /** A shell that changes a node holds a lock on this file. The kernel releases it when the shell ends. */
-export const lockFile = `${nodeFolder}/lock`;
+export const nodeLockFile = `${nodeFolder}/lock`;
 /** The time in which the last step of a run that was killed has ended. */
-export const lockSeconds = 30;
+export const nodeLockSeconds = 30;

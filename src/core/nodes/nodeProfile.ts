@@ -3,10 +3,10 @@ import type { X509Certificate } from 'node:crypto';
 import type { ClientFiles, DistributionId } from './nodeSetup';
 
 /** By their names without hyphens at the start, such as `data-dir`. A value that may be secret is absent. */
-export type Flags = ReadonlyMap<string, string>;
+export type NodeFlags = ReadonlyMap<string, string>;
 
 /** What starts etcd. */
-export interface Launcher {
+export interface NodeLauncher {
   /**
    * A `parkedManifest` is outside the folder that the kubelet reads. With `service`, a different program starts etcd.
    */
@@ -53,14 +53,14 @@ export interface NodeProfile {
   /** False if the probe ran without the rights of root. The absence of a file then means nothing. */
   readonly isComplete: boolean;
   readonly distribution: DistributionId | undefined;
-  readonly launcher: Launcher | undefined;
+  readonly launcher: NodeLauncher | undefined;
   /** The paths of all files that the kubelet reads as static Pods. */
   readonly manifests: readonly string[];
   /** From files only, because any user can start a process with the name etcd. */
-  readonly flags: Flags;
+  readonly flags: NodeFlags;
   /** Undefined if the probe cannot see all processes. */
   readonly isRunning: boolean | undefined;
-  readonly processFlags: Flags | undefined;
+  readonly processFlags: NodeFlags | undefined;
   /** True if a signal has stopped the process. */
   readonly isSuspended: boolean;
   /** Why the last container has ended, such as `OOMKilled`, and when. */
@@ -99,7 +99,7 @@ export interface NodeProfile {
  * Returns false for a machine without a trace of a member, such as a bastion or a control plane node with an external
  * etcd.
  */
-export function hasMember({ launcher, isRunning, databases, servesKubernetes }: NodeProfile): boolean {
+export function profileHasMember({ launcher, isRunning, databases, servesKubernetes }: NodeProfile): boolean {
   const isConfigured = launcher !== undefined && launcher.kind !== 'service';
   return isConfigured || isRunning === true || databases.length > 0 || servesKubernetes;
 }

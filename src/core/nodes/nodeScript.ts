@@ -14,7 +14,7 @@ import { requireCondition } from './scriptGuards';
  * Returns the commands of a step; undefined if a person has to carry it out.
  * @param run See `nameRun`. Only a step with a work folder requires it.
  */
-export function writeCommands<Kind extends StepKind>(step: NodeStep<Kind>, run = ''): Commands | undefined {
+export function writeStepCommands<Kind extends StepKind>(step: NodeStep<Kind>, run = ''): Commands | undefined {
   return distributionOf(step.node).driver[step.kind]?.(step, run);
 }
 

@@ -5,7 +5,7 @@ import type { NodeStep, SnapshotNeeds } from './nodeStep';
 import { stepsOn } from './nodeStep';
 import { joinExisting } from './planRejoin';
 
-export interface Restore {
+export interface RestoreInput {
   /** The nodes of the voting members, all with the same system. */
   readonly nodes: readonly [NodeSetup, ...NodeSetup[]];
   /** The nodes that can run an API server of this cluster. */
@@ -44,7 +44,11 @@ export function chooseRevision(known: bigint, now: number): bigint {
 }
 
 /** Returns the steps with which a restore begins if the distribution restores one node, and lets the others join it. */
-export function prepareFirstNode({ nodes, file, needs }: Restore): Required<Pick<RestoreSteps, 'copy' | 'prepare'>> {
+export function prepareFirstNode({
+  nodes,
+  file,
+  needs,
+}: RestoreInput): Required<Pick<RestoreSteps, 'copy' | 'prepare'>> {
   const [first] = nodes;
   return {
     copy: [{ kind: 'upload', node: first, file }],
@@ -53,7 +57,7 @@ export function prepareFirstNode({ nodes, file, needs }: Restore): Required<Pick
 }
 
 /** Returns the steps that restore the snapshot on each node with etcdutl. Source: etcd.io, "Disaster recovery". */
-export function restoreEachMember({ nodes, apiServers, file, needs, bump, minRevision }: Restore): RestoreSteps {
+export function restoreEachMember({ nodes, apiServers, file, needs, bump, minRevision }: RestoreInput): RestoreSteps {
   const initialCluster = formatInitialCluster(nodes);
   const onEach = (step: (node: NodeSetup) => NodeStep) => nodes.map(step);
   return {

@@ -1,7 +1,7 @@
 /** The host, address and port in the URL of a member. */
 
 /** Returns the host of a URL or of `host:port`, without the brackets of IPv6. */
-export function hostOf(address: string | undefined): string {
+export function hostOfUrl(address: string | undefined): string {
   return addressOf(address)
     .replace(/:\d+$/, '')
     .replace(/^\[|\]$/g, '');
@@ -13,6 +13,6 @@ export function addressOf(url: string | undefined): string {
 }
 
 /** Returns the port of a peer URL. */
-export function peerPortOf(url: string | undefined): number {
+export function peerPortOfUrl(url: string | undefined): number {
   return Number(/:(\d{1,5})\/?$/.exec(url ?? '')?.[1] ?? 2380);
 }

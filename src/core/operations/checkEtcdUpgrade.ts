@@ -2,10 +2,16 @@
 
 import { presentItems } from '../base/collections';
 import type { ClusterMember } from '../etcd/memberStatus';
-import type { Release } from '../health/advisories';
-import { compareReleases, isUnknownRelease, newestReleases, parseRelease } from '../health/advisories';
+import { judgeClusterCondition } from '../health/clusterCondition';
+import type { EtcdRelease } from '../health/etcdReleases';
+import {
+  compareEtcdReleases,
+  isUnknownEtcdRelease,
+  newestEtcdReleases,
+  parseEtcdRelease,
+} from '../health/etcdReleases';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
-import { judgeClusterCondition, wasNotAsked } from '../health/quorum';
+import { wasNotAsked } from '../health/quorum';
 import type { SnapshotMember } from '../snapshot/snapshotDescription';
 import type { RefusedFlag } from './etcdFlags';
 import { hasEtcdSettings, refusedFlags } from './etcdFlags';
@@ -29,7 +35,7 @@ function compareRecords(members: readonly ClusterMember[], records: readonly Sna
  * The first release of the version before from which an upgrade is supported (etcd.io, "Upgrade etcd from v3.5 to v3.6"
  * and "from v3.6 to v3.7"). Earlier ones have bugs that appear during the upgrade.
  */
-const requiredReleases: Readonly<Record<string, Release>> = { '3.6': [3, 5, 32], '3.7': [3, 6, 11] };
+const requiredReleases: Readonly<Record<string, EtcdRelease>> = { '3.6': [3, 5, 32], '3.7': [3, 6, 11] };
 
 /** How a member is started. */
 export interface MemberConfiguration {
@@ -88,7 +94,7 @@ export function clusterRelease({ members }: ClusterFacts): string | undefined {
   const [oldest] = members
     .map(releaseOf)
     .filter(release => release !== undefined)
-    .sort(compareReleases);
+    .sort(compareEtcdReleases);
   return oldest && minorOf(oldest);
 }
 
@@ -108,7 +114,7 @@ export function upgradeTargets(facts: ClusterFacts): readonly string[] {
   }
   const isMixed = facts.members.some(member => minorOf(releaseOf(member) ?? parseMinor(from)) !== from);
   const [major, minor] = parseMinor(from);
-  const known = newestReleases.map(minorOf);
+  const known = newestEtcdReleases.map(minorOf);
   return presentItems([`${major}.${minor + 1}`, minor >= 6 && !isMixed && `${major}.${minor - 1}`]).filter(target =>
     known.includes(target),
   );
@@ -124,7 +130,7 @@ function runningDowngrade({ members }: ClusterFacts) {
   return members.map(({ status }) => status.value?.downgrade).find(downgrade => downgrade?.isEnabled);
 }
 
-function parseMinor(release: string): Release {
+function parseMinor(release: string): EtcdRelease {
   const [major = 0, minor = 0] = release.split('.').map(Number);
   return [major, minor, 0];
 }
@@ -180,7 +186,7 @@ function targetObstacles(
   facts: ClusterFacts,
   { from, to }: { readonly from: string; readonly to: string },
 ): readonly UpgradeObstacle[] {
-  const unknown = [to, from].find(release => isUnknownRelease(parseMinor(release)));
+  const unknown = [to, from].find(release => isUnknownEtcdRelease(parseMinor(release)));
   if (unknown !== undefined && Math.abs(parseMinor(to)[1] - parseMinor(from)[1]) <= 1) {
     return [{ id: 'unknownRelease', release: unknown }];
   }
@@ -223,7 +229,7 @@ function releaseObstacles(
   const required = isDowngrade ? undefined : requiredReleases[to];
   const outdated = members.filter(member => {
     const release = releaseOf(member);
-    return release && required && compareReleases(release, required) < 0;
+    return release && required && compareEtcdReleases(release, required) < 0;
   });
   const names = outdated.map(namesIn(members));
   return presentItems([
@@ -237,16 +243,16 @@ function releaseObstacles(
   ]);
 }
 
-function releaseOf({ status }: MemberFacts): Release | undefined {
-  return status.value && parseRelease(status.value.version);
+function releaseOf({ status }: MemberFacts): EtcdRelease | undefined {
+  return status.value && parseEtcdRelease(status.value.version);
 }
 
-function minorOf([major, minor]: Release): string {
+function minorOf([major, minor]: EtcdRelease): string {
   return `${major}.${minor}`;
 }
 
 function newestOf(minor: string): string {
-  return newestReleases.find(release => minorOf(release) === minor)?.join('.') ?? minor;
+  return newestEtcdReleases.find(release => minorOf(release) === minor)?.join('.') ?? minor;
 }
 
 /** Returns a function that names members, with their ids if several have the same name. */

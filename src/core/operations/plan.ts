@@ -126,4 +126,4 @@ export type MemberChange =
  * `quotaUnknown` if the size could not be compared with anything; `filled` if the cluster ran out of space during the
  * save.
  */
-export type QuotaWarning = 'quotaUnknown' | 'filled';
+export type PlanQuotaWarning = 'quotaUnknown' | 'filled';

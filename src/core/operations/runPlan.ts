@@ -1,6 +1,7 @@
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwIfUnexpected, throwUnless } from '../base/errors';
 import type { EtcdStore } from '../etcd/etcdStore';
-import { type ClusterFacts, settleAsFact } from '../health/healthFacts';
+import { settleAsFact } from '../health/fact';
+import type { ClusterFacts } from '../health/healthFacts';
 import type { MemberSpace } from '../health/memberSpace';
 import { awaitCluster, awaitStep, type PlanInProgress, planStoppedError } from './awaitCluster';
 import { RunJournal } from './internal/runJournal';

@@ -10,7 +10,7 @@ import { createGunzip, createGzip } from 'node:zlib';
 import { concatBytes, equalBytes, hexFromBytes } from '../base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/errors';
 import { freeMemory } from '../base/memory';
-import { checkReplaceable, partialPath, removeWithProcess } from '../base/partialFiles';
+import { checkReplaceable, partialPath, removePartialFilesAtExit } from '../base/partialFiles';
 import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../base/regularFile';
 import type { EtcdReader } from '../etcd/etcdReader';
 import type { Intermediary } from '../etcd/intermediary';
@@ -22,7 +22,7 @@ import type { SnapshotStatus } from '../snapshot/snapshotDescription';
 import { digestBytes } from '../snapshot/snapshotDigest';
 import { QuotaGuard } from './internal/quotaGuard';
 import { beginSnapshot } from './internal/runningSnapshots';
-import type { QuotaWarning } from './plan';
+import type { PlanQuotaWarning } from './plan';
 import { snapshotSources } from './snapshotSources';
 
 /** Which member {@link saveSnapshot} reads from, and how it handles the file. */
@@ -73,7 +73,7 @@ export interface SavedSnapshot {
   readonly disagreement?: { readonly revision: bigint } | { readonly keys: number };
   /** Set if it is unknown which member has sent the file. */
   readonly intermediary?: Intermediary;
-  readonly quotaWarning?: QuotaWarning;
+  readonly quotaWarning?: PlanQuotaWarning;
 }
 
 const defaultSilentMilliseconds = 60_000;
@@ -130,7 +130,7 @@ class Saving {
   }
 
   async run(): Promise<SavedSnapshot> {
-    const cleanup = await removeWithProcess([this.temporary, this.packed]);
+    const cleanup = await removePartialFilesAtExit([this.temporary, this.packed]);
     try {
       await this.checkName();
       const before = await this.access.status(this.endpoint, this.answering());

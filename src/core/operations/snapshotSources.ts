@@ -1,8 +1,8 @@
 /** Chooses the member that sends a snapshot. */
 
 import { EtcdscopeError } from '../base/errors';
+import { judgeClusterCondition } from '../health/clusterCondition';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
-import { judgeClusterCondition } from '../health/quorum';
 
 /** A member that answers. */
 export type SnapshotSource = MemberFacts & { readonly endpoint: string };

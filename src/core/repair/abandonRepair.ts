@@ -10,7 +10,7 @@ import { nodeFolder } from '../nodes/nodePaths';
 import { writeScript } from '../nodes/nodeScript';
 import type { NodeSetup } from '../nodes/nodeSetup';
 import type { NodeShell } from '../nodes/nodeShell';
-import { journalFile } from './earlierRepair';
+import { repairJournalFile } from './earlierRepair';
 import { stoppedApiServer } from './observedCluster';
 
 /** What a run has left on one node. */
@@ -50,7 +50,7 @@ export function isPartlyRestored(changes: readonly Pick<NodeChanges, 'restoredDa
 }
 
 /** Returns false if the journal could not be renamed. @param shell Holds the lock. @throws as the shell does. */
-export async function closeJournal(shell: NodeShell): Promise<boolean> {
-  const rename = `mv --backup=numbered ${journalFile} ${journalFile}.abandoned && sync ${nodeFolder}`;
-  return (await shell.run(`[ ! -e ${journalFile} ] || { ${rename}; }`)).isSuccess;
+export async function closeRepairJournal(shell: NodeShell): Promise<boolean> {
+  const rename = `mv --backup=numbered ${repairJournalFile} ${repairJournalFile}.abandoned && sync ${nodeFolder}`;
+  return (await shell.run(`[ ! -e ${repairJournalFile} ] || { ${rename}; }`)).isSuccess;
 }

@@ -2,8 +2,8 @@
  * The loop of a repair: observe, take the next safe action, observe again, until the cluster is healthy or a person
  * must decide.
  */
-import type { Decisions, NextStep, RepairAction, RepairCourse } from './nextAction';
-import { decideNextStep, isAction, isCoveredBy, omitUsedDecisions } from './nextAction';
+import type { NextStep, RepairAction, RepairCourse, RepairDecisions } from './nextAction';
+import { decideNextStep, isAction, isActionCoveredBy, omitUsedDecisions } from './nextAction';
 import type { ObservedCluster } from './observedCluster';
 import type { RepairRefusal } from './repairRefusal';
 
@@ -38,7 +38,7 @@ const maxObservations = 3;
 export async function converge<Seen extends { readonly cluster: ObservedCluster }, Stop>(
   course: RepairCourse,
   first: Seen,
-  given: Decisions,
+  given: RepairDecisions,
   world: RepairWorld<Seen, Stop>,
 ): Promise<Convergence<Seen, Stop>> {
   const unused = [...course.actions];
@@ -48,7 +48,7 @@ export async function converge<Seen extends { readonly cluster: ObservedCluster 
   let observations = 1;
   for (;;) {
     const next = decideNextStep(seen.cluster, decisions);
-    const index = isAction(next) ? unused.findIndex(confirmed => isCoveredBy(confirmed, next)) : -1;
+    const index = isAction(next) ? unused.findIndex(confirmed => isActionCoveredBy(confirmed, next)) : -1;
     if (isAction(next) && index >= 0) {
       unused.splice(index, 1);
       const stop = await world.carryOut(seen, next);

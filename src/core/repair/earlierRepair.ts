@@ -1,14 +1,14 @@
 /** What the journals on the nodes say about an earlier repair. */
 import { nodeFolder } from '../nodes/nodePaths';
-import { writeCommands } from '../nodes/nodeScript';
+import { writeStepCommands } from '../nodes/nodeScript';
 import type { RepairPlan } from './repairPlan';
 import { planParts } from './repairPlan';
 
-export const journalFile = `${nodeFolder}/journal`;
+export const repairJournalFile = `${nodeFolder}/journal`;
 
-export function canCarryOut(plan: RepairPlan): boolean {
+export function canCarryOutRepair(plan: RepairPlan): boolean {
   return planParts.every(part =>
-    plan[part].every(step => step.kind !== 'inspect' && Array.isArray(writeCommands(step, plan.run))),
+    plan[part].every(step => step.kind !== 'inspect' && Array.isArray(writeStepCommands(step, plan.run))),
   );
 }
 

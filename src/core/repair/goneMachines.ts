@@ -4,7 +4,7 @@
  */
 import { isLoopback } from '../base/localAddresses';
 import type { Peer } from '../nodes/nodeSetup';
-import { hostOf, peerPortOf } from '../nodes/urlParts';
+import { hostOfUrl, peerPortOfUrl } from '../nodes/urlParts';
 
 /** Only a timeout or "no route to host" is `silent`. A machine that refuses a connection or a user `answers`. */
 export type MachineAnswer = 'answers' | 'silent' | 'notAsked';
@@ -28,11 +28,11 @@ export async function askGoneMachine(
 ): Promise<MachineAnswer> {
   const askPeer = async ({ peerUrl }: Peer): Promise<MachineAnswer> => {
     const [url = ''] = peerUrl.split(',');
-    const host = hostOf(url);
+    const host = hostOfUrl(url);
     if (host === '' || isLoopback(host)) {
       return 'notAsked';
     }
-    return strongest(await Promise.all([peerPortOf(url), 22].map(port => questions.askPort(host, port, signal))));
+    return strongest(await Promise.all([peerPortOfUrl(url), 22].map(port => questions.askPort(host, port, signal))));
   };
   const [throughSsh, atPeerUrl, ofSurvivors] = await Promise.all([
     Promise.all(sshHosts.map(host => questions.askSsh(host, signal))),

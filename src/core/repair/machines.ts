@@ -8,8 +8,13 @@ import type { Diagnosis } from '../diagnosis/diagnose';
 import { listProfiles } from '../diagnosis/diagnose';
 import type { KnownMember } from '../diagnosis/knownMember';
 import { assumeSetup, distributionOf, distributions, identifySystem } from '../nodes/distributions';
-import { adminConfiguration, adminKubectl, findEncryptionConfiguration, pkiFolder } from '../nodes/kubeadmLayout';
-import { lockFile } from '../nodes/nodePaths';
+import {
+  findEncryptionConfiguration,
+  kubeadmAdminConfiguration,
+  kubeadmKubectl,
+  kubeadmPkiFolder,
+} from '../nodes/kubeadmLayout';
+import { nodeLockFile } from '../nodes/nodePaths';
 import type { NodeProfile } from '../nodes/nodeProfile';
 import { localClient } from '../nodes/nodeProfile';
 import { writeScript } from '../nodes/nodeScript';
@@ -62,16 +67,16 @@ export async function addKubernetesFacts(machine: Machine, shell: NodeShell): Pr
     const { isSuccess, output } = await run(...commands);
     return isSuccess ? output.trim() : '';
   };
-  const hasKubectl = (await run(`[ -e ${adminConfiguration} ]`, 'is_trusted kubectl')).isSuccess;
+  const hasKubectl = (await run(`[ -e ${kubeadmAdminConfiguration} ]`, 'is_trusted kubectl')).isSuccess;
   return {
     ...machine,
     etcdServers: await read(...findEncryptionConfiguration, `echo "$server" | grep -oE -e '--etcd-servers[= ][^ ]+'`),
     isApiServerStopped: (await run(`[ -e ${stoppedApiServer} ]`)).isSuccess,
     kubectl: hasKubectl
-      ? await run(`timeout 20 ${adminKubectl} get --raw=/api/v1/namespaces/kube-system >/dev/null`)
+      ? await run(`timeout 20 ${kubeadmKubectl} get --raw=/api/v1/namespaces/kube-system >/dev/null`)
       : undefined,
-    adminExpiry: readExpiry(await read(`sed -n 's/^ *client-certificate-data: //p' ${adminConfiguration}`)),
-    authority: await read(`cat ${pkiFolder}/ca.crt`),
+    adminExpiry: readExpiry(await read(`sed -n 's/^ *client-certificate-data: //p' ${kubeadmAdminConfiguration}`)),
+    authority: await read(`cat ${kubeadmPkiFolder}/ca.crt`),
   };
 }
 
@@ -98,7 +103,7 @@ function chooseClient(profile: NodeProfile): NodeSetup['client'] {
 
 function findDoubtAboutNode(node: NodeSetup, profile: NodeProfile, member: KnownMember | undefined): Doubt | undefined {
   if (profile.isLocked) {
-    return { reason: 'locked', subject: lockFile };
+    return { reason: 'locked', subject: nodeLockFile };
   }
   const doubt = member && checkSettings(node, profile);
   return doubt ?? (profile.foreignFile === undefined ? undefined : { reason: 'owner', subject: profile.foreignFile });

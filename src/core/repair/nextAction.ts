@@ -24,7 +24,7 @@ import { refuseRepair } from './repairRefusal';
 /**
  * What only a person can decide. Words name members as `findNamedMembers` reads them; one that names none is ignored.
  */
-export interface Decisions {
+export interface RepairDecisions {
   /** These members may be removed. */
   readonly gone: readonly string[];
   /** The data of these members may be replaced. */
@@ -58,7 +58,7 @@ export interface RepairCourse {
 /** Each kind of action, and the rest of an interrupted one. */
 const maxActions = 8;
 
-export function planCourse(observed: ObservedCluster, given: Decisions): RepairCourse {
+export function planCourse(observed: ObservedCluster, given: RepairDecisions): RepairCourse {
   const actions: RepairAction[] = [];
   let cluster = observed;
   let decisions = given;
@@ -68,19 +68,22 @@ export function planCourse(observed: ObservedCluster, given: Decisions): RepairC
       return { actions, end: next };
     }
     actions.push(next);
-    cluster = predictEffect(cluster, next);
+    cluster = predictActionEffect(cluster, next);
     decisions = omitUsedDecisions(decisions, next);
   }
   return { actions, end: refuseRepair('byHand') };
 }
 
 /** A backup is restored once. */
-export function omitUsedDecisions(decisions: Decisions, { kind }: RepairAction): Decisions {
+export function omitUsedDecisions(decisions: RepairDecisions, { kind }: RepairAction): RepairDecisions {
   return kind === 'restore' ? { ...decisions, backup: undefined } : decisions;
 }
 
 /** Returns the decisions with which a person can answer a refusal; undefined if it asks for none. */
-export function followAdvice({ reason, names }: RepairRefusal, decisions: Decisions): Decisions | undefined {
+export function followAdvice(
+  { reason, names }: RepairRefusal,
+  decisions: RepairDecisions,
+): RepairDecisions | undefined {
   if (reason === 'decideReplacement') {
     return { ...decisions, replace: [...decisions.replace, ...names] };
   }
@@ -90,12 +93,12 @@ export function followAdvice({ reason, names }: RepairRefusal, decisions: Decisi
   return undefined;
 }
 
-export function isHealthy({ members, alarms }: ObservedCluster): boolean {
+export function isObservedHealthy({ members, alarms }: ObservedCluster): boolean {
   const states = members.map(({ state }) => state);
   return areMembersHealthy(states, alarms) && members.every(({ node }) => !node?.certificates);
 }
 
-export function decideNextStep(cluster: ObservedCluster, decisions: Decisions): NextStep {
+export function decideNextStep(cluster: ObservedCluster, decisions: RepairDecisions): NextStep {
   const { members, gap, doubt, earlier } = cluster;
   if (gap) {
     return gap;
@@ -105,7 +108,7 @@ export function decideNextStep(cluster: ObservedCluster, decisions: Decisions): 
   if (present.length > 0) {
     return refuseFor('notGone', present);
   }
-  if (isHealthy(cluster) && !isRepairUnfinished(earlier) && !decisions.backup && doubt?.reason !== 'locked') {
+  if (isObservedHealthy(cluster) && !isRepairUnfinished(earlier) && !decisions.backup && doubt?.reason !== 'locked') {
     return 'healthy';
   }
   if (doubt) {
@@ -155,7 +158,11 @@ function areOutvoted({ members }: ObservedCluster): boolean {
 }
 
 /** Freeing space consists of calls to etcd, so it does not matter what runs the members. */
-function decideForUnsupportedNode(cluster: ObservedCluster, decisions: Decisions, doubt: RepairRefusal): NextStep {
+function decideForUnsupportedNode(
+  cluster: ObservedCluster,
+  decisions: RepairDecisions,
+  doubt: RepairRefusal,
+): NextStep {
   const isOnlySystem = cluster.members.every(({ node }) => !node?.doubt || node.doubt.reason === 'system');
   if (doubt.reason !== 'system' || !isOnlySystem) {
     return doubt;
@@ -165,7 +172,7 @@ function decideForUnsupportedNode(cluster: ObservedCluster, decisions: Decisions
 }
 
 /** A different backup, or fewer machines, take the place of a repair that cannot be finished. */
-function isSuperseded(earlier: NonNullable<ObservedCluster['earlier']>, { backup, gone }: Decisions): boolean {
+function isSuperseded(earlier: NonNullable<ObservedCluster['earlier']>, { backup, gone }: RepairDecisions): boolean {
   if (!backup) {
     return false;
   }
@@ -198,7 +205,11 @@ function decideRest(cluster: ObservedCluster, earlier: NonNullable<ObservedClust
   };
 }
 
-function decideBesideQuorum(cluster: ObservedCluster, decisions: Decisions, gone: readonly ObservedMember[]): NextStep {
+function decideBesideQuorum(
+  cluster: ObservedCluster,
+  decisions: RepairDecisions,
+  gone: readonly ObservedMember[],
+): NextStep {
   const { members, alarms } = cluster;
   const chosen = findNamedMembers(cluster, decisions.replace);
   const isChosen = (member: ObservedMember) => chosen.includes(member);
@@ -347,7 +358,7 @@ function decideNewCluster(
 }
 
 /** Returns the cluster as it will be observed after an action, unless that brings a further fault to light. */
-export function predictEffect(cluster: ObservedCluster, { kind, targets, gone }: RepairAction): ObservedCluster {
+export function predictActionEffect(cluster: ObservedCluster, { kind, targets, gone }: RepairAction): ObservedCluster {
   const remaining = cluster.members.filter(member => !gone.includes(member));
   const after: ObservedCluster = { ...cluster, members: remaining, earlier: undefined };
   const without = (alarm: string) => cluster.alarms.filter(each => each !== alarm);
@@ -403,7 +414,7 @@ export function hasOwnWrites({ state }: ObservedMember): boolean {
 }
 
 /** Returns true if an action touches no member, and loses no data, beyond one that a person has confirmed. */
-export function isCoveredBy(confirmed: RepairAction, action: RepairAction): boolean {
+export function isActionCoveredBy(confirmed: RepairAction, action: RepairAction): boolean {
   const areAmong = (some: readonly ObservedMember[], all: readonly ObservedMember[]) =>
     some.every(member => all.some(other => isSamePeer(member, other)));
   return (

@@ -2,19 +2,19 @@
 import { groupBy } from '../base/collections';
 import { isEtcdscopeError } from '../base/errors';
 import type { Diagnosis } from '../diagnosis/diagnose';
-import { hasObstacle } from '../diagnosis/finding';
+import { findingHasObstacle } from '../diagnosis/finding';
 import { defaultQuota } from '../diagnosis/findingDetails';
 import type { KnownMember } from '../diagnosis/knownMember';
 import { parseInitialCluster, peerUrlOf } from '../diagnosis/knownMember';
 import { isEmptyMember } from '../diagnosis/liveAnswer';
-import { findListing, findMemberList } from '../diagnosis/membership';
+import { findMemberList, findMembershipListing } from '../diagnosis/membership';
 import type { MemberState } from '../health/memberState';
 import { distributionOf } from '../nodes/distributions';
-import { kubeadmCertificates, pkiFolder } from '../nodes/kubeadmLayout';
+import { kubeadmCertificates, kubeadmPkiFolder } from '../nodes/kubeadmLayout';
 import type { NodeCertificate } from '../nodes/nodeProfile';
 import type { Peer } from '../nodes/nodeSetup';
 import type { CertificateRole } from '../nodes/nodeStep';
-import { addressOf, hostOf } from '../nodes/urlParts';
+import { addressOf, hostOfUrl } from '../nodes/urlParts';
 import type { EarlierRepair } from './earlierRepair';
 import type { RepairJournal } from './internal/repairJournal';
 import { findEarlierRepair, parseJournal } from './internal/repairJournal';
@@ -46,7 +46,7 @@ export function observeCluster(
   const isRenewing = [...renewals.values()].some(Boolean);
   const members = [...states].map(([member, state]): ObservedMember => {
     const machine = machines.find(each => each.member === member);
-    const listing = state.kind === 'removed' ? 'unlisted' : findListing(cluster, member);
+    const listing = state.kind === 'removed' ? 'unlisted' : findMembershipListing(cluster, member);
     const row = list && listing !== 'unlisted' ? member.listed : undefined;
     const withoutData: MemberState = { kind: 'withoutData', servesEmptyCluster: false };
     const peerUrl = row?.peerUrl ?? peerUrlOf(member) ?? '';
@@ -63,7 +63,11 @@ export function observeCluster(
       node: machine && {
         ...observeNode(machine),
         // The errors about certificates in the logs of all members can follow from those that are renewed.
-        hasObstacle: hasObstacle(diagnosis.causes, member, isRenewing ? /^cert-(?:expired|wrong-ca)$/ : undefined),
+        hasObstacle: findingHasObstacle(
+          diagnosis.causes,
+          member,
+          isRenewing ? /^cert-(?:expired|wrong-ca)$/ : undefined,
+        ),
         certificates: renewals.get(machine),
       },
     };
@@ -111,7 +115,7 @@ export function findApiServers(machines: readonly Machine[]): readonly Machine[]
     const used = etcdServers.split(/[=,"' ]/).map(addressOf);
     const port = /:\d+$/.exec(node.endpoint)?.[0];
     const isOwn = member && used.some(each => each === `127.0.0.1${port}` || each === `localhost${port}`);
-    return isOwn || used.some(each => addresses.includes(each) && !/^(?:127\.|localhost)/.test(hostOf(each)));
+    return isOwn || used.some(each => addresses.includes(each) && !/^(?:127\.|localhost)/.test(hostOfUrl(each)));
   });
 }
 
@@ -187,7 +191,7 @@ const isForeign = ({ authority }: NodeCertificate) => authority?.hasSigned === f
 
 function findRoles({ path }: NodeCertificate): readonly CertificateRole[] {
   const roles = Object.keys(kubeadmCertificates) as CertificateRole[];
-  return roles.filter(role => path === `${pkiFolder}/${kubeadmCertificates[role].pair}.crt`);
+  return roles.filter(role => path === `${kubeadmPkiFolder}/${kubeadmCertificates[role].pair}.crt`);
 }
 
 function findRenewal({ node, member, profile, adminExpiry }: Machine, now: number): ObservedNode['certificates'] {
@@ -216,7 +220,7 @@ export function findCertificateProblem(machines: readonly Machine[], now: number
   // If the CA is what has changed, new certificates would lock the node out.
   const isAuthorityRight =
     new Set(authorities.map(({ certificate }) => certificate.fingerprint256)).size === 1 &&
-    authorities.every(each => each.path === `${pkiFolder}/etcd/ca.crt` && !isExpired(each, now)) &&
+    authorities.every(each => each.path === `${kubeadmPkiFolder}/etcd/ca.crt` && !isExpired(each, now)) &&
     all.some(({ authority }) => authority?.hasSigned) &&
     all.filter(isForeign).every(each => findRoles(each).length > 0);
   return isAuthorityRight ? undefined : refuseRepair('authority', ...listHostsOfMachines(targets));

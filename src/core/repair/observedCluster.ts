@@ -7,7 +7,7 @@ import type { MemberState } from '../health/memberState';
 import { stoppedManifestsFolder } from '../nodes/kubeadmLayout';
 import type { NodeSetup, Peer } from '../nodes/nodeSetup';
 import type { CertificateRole } from '../nodes/nodeStep';
-import { hostOf } from '../nodes/urlParts';
+import { hostOfUrl } from '../nodes/urlParts';
 import type { EarlierRepair } from './earlierRepair';
 import type { Doubt, RepairRefusal } from './repairRefusal';
 
@@ -99,15 +99,15 @@ export function isSamePeer(a: Peer, b: Peer): boolean {
 
 /** Returns true if a word of the user, which can be a host for ssh, names a member. */
 export function isNameOf(word: string, { name, peerUrl }: Peer): boolean {
-  const host = hostOf(word.replace(/^.*@/, ''));
-  return [name, hostOf(peerUrl)].some(
+  const host = hostOfUrl(word.replace(/^.*@/, ''));
+  return [name, hostOfUrl(peerUrl)].some(
     own => own !== '' && (own === word || own === host || host.startsWith(`${own}.`)),
   );
 }
 
 /** A member gets its name when it first starts. */
 export function labelPeer({ name, peerUrl }: Peer): string {
-  return name || hostOf(peerUrl);
+  return name || hostOfUrl(peerUrl);
 }
 
 /** Returns true if a text needs no quotes in a shell, in sed or in YAML. */

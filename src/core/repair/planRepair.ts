@@ -5,9 +5,9 @@ import type { NodeSetup, Peer } from '../nodes/nodeSetup';
 import type { NodeStep } from '../nodes/nodeStep';
 import { stepsOn } from '../nodes/nodeStep';
 import { planJoin } from '../nodes/planRejoin';
-import type { Restore } from '../nodes/planRestore';
+import type { RestoreInput } from '../nodes/planRestore';
 import type { RepairAction } from './nextAction';
-import { disarms, hasOwnWrites, hasSurvivingFiles, isHealthy, predictEffect } from './nextAction';
+import { disarms, hasOwnWrites, hasSurvivingFiles, isObservedHealthy, predictActionEffect } from './nextAction';
 import type { ObservedCluster, ObservedMember } from './observedCluster';
 import { hasState, isNameOf, isOnNode, isSamePeer, labelPeer, listHosts, listSetups } from './observedCluster';
 import type { KeptState, RepairPlan } from './repairPlan';
@@ -15,7 +15,7 @@ import type { RepairRefusal } from './repairRefusal';
 import { refuseRepair } from './repairRefusal';
 
 /** A snapshot on the user's machine that was written for a repair, with a raised revision. */
-export interface PreparedData extends Pick<Restore, 'file' | 'needs' | 'minRevision'> {
+export interface PreparedData extends Pick<RestoreInput, 'file' | 'needs' | 'minRevision'> {
   readonly kept: KeptState;
   /** The members that its cluster had. */
   readonly members: readonly Peer[];
@@ -41,12 +41,12 @@ export function planAction(cluster: ObservedCluster, action: RepairAction, run: 
 
 /** Returns a plan without changes: it gets the tools, and checks as much as will work after the action. */
 function beginPlan(cluster: ObservedCluster, action: RepairAction, run: string): RepairPlan {
-  const after = predictEffect(cluster, action);
+  const after = predictActionEffect(cluster, action);
   const serving = after.members.filter(member => hasState(member, 'serving'));
   // Freeing space ends with a write to each member, so nothing has to run on a node that a repair does not know.
   const nodes = cluster.doubt ? [] : listSetups(serving);
   const verification = nodes.map((node): NodeStep => ({ kind: 'awaitMember', node, minRevision: 0n }));
-  if (nodes.length > 0 && isHealthy(after)) {
+  if (nodes.length > 0 && isObservedHealthy(after)) {
     // At an address that all of them advertise, etcdctl would compare one member with itself.
     const canCompare = findRepeatedLoopback(serving.flatMap(({ clientUrl }) => clientUrl ?? [])).size === 0;
     verification.push(

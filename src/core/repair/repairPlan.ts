@@ -47,6 +47,6 @@ export const planParts = ['preparation', 'guards', 'reversible', 'final', 'verif
 export type PlanPart = (typeof planParts)[number];
 
 /** Returns the nodes that a plan uses, by their hosts. */
-export function listNodes(plan: RepairPlan): ReadonlyMap<string, NodeSetup> {
+export function listRepairNodes(plan: RepairPlan): ReadonlyMap<string, NodeSetup> {
   return new Map(planParts.flatMap(part => plan[part].map(({ node }) => [node.host, node] as const)));
 }

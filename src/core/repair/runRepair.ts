@@ -4,18 +4,18 @@
 import type { EtcdscopeError } from '../base/errors';
 import { throwIfUnexpected } from '../base/errors';
 import { openRegularFile } from '../base/regularFile';
-import { createWorkFolder, findWorkFolder, nodeFolder, snapshotFile } from '../nodes/nodePaths';
-import { writeCommands, writeScript } from '../nodes/nodeScript';
+import { createWorkFolder, findWorkFolder, nodeFolder, nodeSnapshotFile } from '../nodes/nodePaths';
+import { writeScript, writeStepCommands } from '../nodes/nodeScript';
 import type { NodeSetup } from '../nodes/nodeSetup';
 import type { NodeShell, ScriptResult } from '../nodes/nodeShell';
 import type { NodeStep } from '../nodes/nodeStep';
 import { checkFreeSpace } from '../nodes/scriptGuards';
 import type { EarlierRepair } from './earlierRepair';
-import { journalFile } from './earlierRepair';
+import { repairJournalFile } from './earlierRepair';
 import type { JournalMark } from './internal/repairJournal';
 import { formatJournal } from './internal/repairJournal';
 import type { PlanPart, RepairPlan } from './repairPlan';
-import { listNodes, planParts } from './repairPlan';
+import { listRepairNodes, planParts } from './repairPlan';
 
 export interface PlannedStep {
   readonly part: PlanPart;
@@ -53,7 +53,7 @@ export interface RepairOptions {
 const uploadPart = 8 * 1024 ** 2;
 
 /** Returns the steps of some parts of a plan, without the first ones that are done. */
-export function selectSteps(plan: RepairPlan, parts: readonly PlanPart[], done = 0): readonly PlannedStep[] {
+export function selectRepairSteps(plan: RepairPlan, parts: readonly PlanPart[], done = 0): readonly PlannedStep[] {
   return parts.flatMap(part => plan[part].map(step => ({ part, step }))).slice(done);
 }
 
@@ -67,8 +67,8 @@ export function selectRemainingSteps(
 ): readonly PlannedStep[] {
   const steps =
     state === 'reversible'
-      ? selectSteps(plan, ['guards', 'reversible', 'final', 'verification'])
-      : selectSteps(plan, ['final', 'verification'], Math.min(finalStepsDone, plan.final.length));
+      ? selectRepairSteps(plan, ['guards', 'reversible', 'final', 'verification'])
+      : selectRepairSteps(plan, ['final', 'verification'], Math.min(finalStepsDone, plan.final.length));
   // An API server can work with what it has cached of the former data, so its restart is never omitted.
   const isHarmless = ({ part, step }: PlannedStep) =>
     part === 'verification' || (step.kind === 'restartKubernetes' && state === 'final');
@@ -76,18 +76,20 @@ export function selectRemainingSteps(
 }
 
 /** The content of the journals, by the hosts under which their nodes are reached. */
-export type Journals = ReadonlyMap<string, string>;
+export type RepairJournals = ReadonlyMap<string, string>;
 
-export function beginRun(plan: RepairPlan, journals: Journals): RepairRun {
-  const nodes = [...listNodes(plan).keys()].map(host => [host, { host, journal: journals.get(host) ?? '' }] as const);
+export function beginRepairRun(plan: RepairPlan, journals: RepairJournals): RepairRun {
+  const nodes = [...listRepairNodes(plan).keys()].map(
+    host => [host, { host, journal: journals.get(host) ?? '' }] as const,
+  );
   const parts = planParts.filter(part => part !== 'undo');
-  return { plan, steps: selectSteps(plan, parts), isNew: true, nodes: new Map(nodes) };
+  return { plan, steps: selectRepairSteps(plan, parts), isNew: true, nodes: new Map(nodes) };
 }
 
-export function continueRun(
+export function continueRepairRun(
   { plan, hosts }: EarlierRepair,
   steps: readonly PlannedStep[],
-  journals: Journals,
+  journals: RepairJournals,
 ): RepairRun {
   const nodes = [...hosts].map(([planned, host]) => [planned, { host, journal: journals.get(host) ?? '' }] as const);
   return { plan, steps, isNew: false, nodes: new Map(nodes) };
@@ -98,14 +100,14 @@ export function continueRun(
  * @throws EtcdscopeError if a node cannot be locked, before anything is changed.
  */
 export async function runRepair(run: RepairRun, options: RepairOptions): Promise<RepairFailure | undefined> {
-  return withLocks(run.nodes, options, shells => new LockedRun(run, shells).runSteps(options), { index: -1 });
+  return withRepairLocks(run.nodes, options, shells => new LockedRun(run, shells).runSteps(options), { index: -1 });
 }
 
 /**
  * Runs a function while it holds the locks of some nodes.
  * @param outdated The result if a journal has changed since it was observed.
  */
-export async function withLocks<T>(
+export async function withRepairLocks<T>(
   nodes: RepairRun['nodes'],
   { lockNode }: Pick<RepairOptions, 'lockNode'>,
   use: (shells: ReadonlyMap<string, NodeShell>) => Promise<T>,
@@ -117,7 +119,7 @@ export async function withLocks<T>(
     for (const [planned, { host, journal }] of nodes) {
       const shell = await lockNode(host);
       shells.set(planned, shell);
-      if ((await shell.run(`[ ! -e ${journalFile} ] || cat ${journalFile}`)).output.trim() !== journal) {
+      if ((await shell.run(`[ ! -e ${repairJournalFile} ] || cat ${repairJournalFile}`)).output.trim() !== journal) {
         return outdated;
       }
     }
@@ -129,7 +131,7 @@ export async function withLocks<T>(
 
 /** Runs one step that is not an upload. @throws as the shell does. */
 export function runNodeStep(step: NodeStep, run: string, shell: NodeShell): Promise<ScriptResult> {
-  return shell.run(writeScript(step.node, run, [...(writeCommands(step, run) ?? ['false']), 'true']));
+  return shell.run(writeScript(step.node, run, [...(writeStepCommands(step, run) ?? ['false']), 'true']));
 }
 
 class ScriptFailure extends Error {}
@@ -197,16 +199,16 @@ class LockedRun {
     if (!this.hasJournal) {
       await this.onAll((shell, host) => {
         const content = Buffer.from(formatJournal(host, this.run.plan));
-        const copy = `${journalFile}.new`;
+        const copy = `${repairJournalFile}.new`;
         return shell.run(
-          `${receive(content)} >${copy} && sync ${copy} && mv --backup=numbered ${copy} ${journalFile} && sync ${nodeFolder}`,
+          `${receive(content)} >${copy} && sync ${copy} && mv --backup=numbered ${copy} ${repairJournalFile} && sync ${nodeFolder}`,
           content,
         );
       });
       this.hasJournal = true;
     }
     if (!this.marks.has(mark)) {
-      await this.onAll(shell => shell.run(`echo ${mark} >>${journalFile} && sync ${journalFile}`));
+      await this.onAll(shell => shell.run(`echo ${mark} >>${repairJournalFile} && sync ${repairJournalFile}`));
       this.marks.add(mark);
     }
   }
@@ -218,7 +220,7 @@ class LockedRun {
   private async end(isComplete: boolean): Promise<void> {
     const { plan } = this.run;
     const discard = (shell: NodeShell, host: string) =>
-      runNodeStep({ kind: 'discardStaged', node: listNodes(plan).get(host) as NodeSetup }, plan.run, shell);
+      runNodeStep({ kind: 'discardStaged', node: listRepairNodes(plan).get(host) as NodeSetup }, plan.run, shell);
     try {
       if (this.hasJournal && isComplete) {
         await this.mark('ended');
@@ -245,7 +247,9 @@ async function upload({ node, file }: NodeStep<'upload'>, run: string, shell: No
   const { handle, size } = await openRegularFile(file);
   try {
     await expectSuccess(
-      shell.run(writeScript(node, run, [createWorkFolder, `rm -f ${snapshotFile}`, checkFreeSpace('"$work"', size)])),
+      shell.run(
+        writeScript(node, run, [createWorkFolder, `rm -f ${nodeSnapshotFile}`, checkFreeSpace('"$work"', size)]),
+      ),
     );
     for await (const part of handle.createReadStream({ highWaterMark: uploadPart })) {
       await expectSuccess(shell.run(`${receive(part)} >>${folder}/snapshot.db`, part));

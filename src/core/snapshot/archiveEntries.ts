@@ -8,11 +8,11 @@ import { EtcdscopeError } from '../base/errors';
 import { openRegularFile } from '../base/regularFile';
 import { ByteStream } from './byteStream';
 import type { FileFormat } from './fileFormat';
-import { formatOf } from './fileFormat';
+import { fileFormatOf } from './fileFormat';
 import type { ArchiveEntry, ArchiveProgress } from './internal/archive/archiveEntry';
 import { notUnpacked } from './internal/archive/notUnpacked';
 import { tarEntries } from './internal/archive/tarEntries';
-import { decompress, limitUnpackedSize, readFormat } from './unpacking';
+import { decompress, limitUnpackedSize, readPackedFormat } from './unpacking';
 
 /**
  * Yields the entries of a zip file, or of a tar archive that can be compressed.
@@ -22,7 +22,7 @@ export async function* archiveEntries(
   path: string,
   progress: ArchiveProgress = { read: 0 },
 ): AsyncGenerator<ArchiveEntry, void> {
-  const { format } = await readFormat(path);
+  const { format } = await readPackedFormat(path);
   if (format === 'utf16') {
     throw new EtcdscopeError('snapshot.notDatabase', { format });
   }
@@ -110,7 +110,7 @@ const maxFiles = 100;
  * @throws what `unpackError` translates.
  */
 export function readSmallFiles(archive: Uint8Array, wanted: RegExp): Promise<ReadonlyMap<string, Buffer>> {
-  const unpacked = decompress(Readable.from([archive]), formatOf(archive));
+  const unpacked = decompress(Readable.from([archive]), fileFormatOf(archive));
   return readSmallEntries(tarEntries(limitUnpackedSize(unpacked, { bytes: 0 }, maxArchiveBytes)), wanted);
 }
 

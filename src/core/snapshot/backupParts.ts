@@ -6,7 +6,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { hasCode } from '../base/errors';
 import { fullPath } from '../base/regularFile';
-import { readFormat } from './unpacking';
+import { readPackedFormat } from './unpacking';
 
 /**
  * Kind, first and last revision, and the time in seconds (pkg/types/snapstore.go, `GenerateSnapshotName`). The ending
@@ -53,7 +53,7 @@ export interface UsedParts {
 }
 
 /** A revision, or a time in milliseconds since 1970. */
-export type Moment = { readonly revision: bigint } | { readonly time: number };
+export type BackupMoment = { readonly revision: bigint } | { readonly time: number };
 
 /** Returns undefined for a file with a different name. */
 export function parseBackupPart(path: string): BackupPart | undefined {
@@ -68,7 +68,7 @@ export function parseBackupPart(path: string): BackupPart | undefined {
  * Returns the parts among some paths in their order. A full one comes after the incremental one that ends with the same
  * revision.
  */
-export function listParts(paths: readonly string[]): readonly BackupPart[] {
+export function listBackupParts(paths: readonly string[]): readonly BackupPart[] {
   return paths
     .flatMap(path => parseBackupPart(path) ?? [])
     .sort((a, b) => Number(a.last - b.last) || Number(a.isFull) - Number(b.isFull) || a.savedAt - b.savedAt);
@@ -90,7 +90,7 @@ export async function findBackupStore(path: string): Promise<BackupStore | undef
     const end = parts.find(part => basename(part.path) === basename(path));
     return end ? { parts, end } : { parts: [named], end: named };
   }
-  if ((await readFormat(path)).content !== 'increments') {
+  if ((await readPackedFormat(path)).content !== 'increments') {
     return undefined;
   }
   const renamed = { path, isFull: false, first: 0n, last: 0n, savedAt: 0 };
@@ -99,7 +99,7 @@ export async function findBackupStore(path: string): Promise<BackupStore | undef
 
 async function readParts(folder: string): Promise<readonly BackupPart[] | undefined> {
   const names = await readdir(fullPath(folder)).catch(() => undefined);
-  return names && listParts(names.map(name => join(folder, name)));
+  return names && listBackupParts(names.map(name => join(folder, name)));
 }
 
 /**
@@ -118,7 +118,7 @@ export function chooseParts({ parts, end }: BackupStore): readonly BackupPart[] 
 }
 
 /** Returns the store with the earliest end that reaches a moment, or as it is if none does. */
-export function endStoreAt(store: BackupStore, moment: Moment): BackupStore {
+export function endStoreAt(store: BackupStore, moment: BackupMoment): BackupStore {
   const { parts } = store;
   const usable = parts.slice(
     Math.max(
@@ -143,7 +143,7 @@ export function listLastBackupParts(parts: readonly BackupPart[]): readonly Back
 }
 
 /** Returns what an error says about a part of a backup; undefined if it is about this machine, such as a full disk. */
-export function classifyFailure(error: unknown): LeftOutReason | undefined {
+export function classifyPartFailure(error: unknown): LeftOutReason | undefined {
   if (hasCode(error, 'file.unreadable', 'snapshot.unreadable')) {
     return 'unreadable';
   }

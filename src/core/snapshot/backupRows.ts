@@ -6,15 +6,15 @@
 import { dirname } from 'node:path';
 import { constants, unzipSync } from 'node:zlib';
 import { groupBy } from '../base/collections';
-import { chooseParts, listLastBackupParts, listParts, parseBackupPart } from './backupParts';
+import { chooseParts, listBackupParts, listLastBackupParts, parseBackupPart } from './backupParts';
 import type { FileFormat } from './fileFormat';
-import { formatOf } from './fileFormat';
+import { fileFormatOf } from './fileFormat';
 import { digestBytes } from './snapshotDigest';
 
 /** Enough for the format of a file, also if it is packed with gzip. */
-export const headBytes = 1024;
+export const backupHeadBytes = 1024;
 
-export interface StoredFile {
+export interface BackupFile {
   /** A path, `HOST:PATH`, or `-` for the pipe. */
   readonly location: string;
   /** Its path below the folder that was listed. It is hostile text. */
@@ -22,13 +22,13 @@ export interface StoredFile {
   readonly bytes: number;
   /** Milliseconds since 1970; undefined for a pipe. */
   readonly modifiedAt: number | undefined;
-  /** Its first {@link headBytes}; empty if it cannot be read. */
+  /** Its first {@link backupHeadBytes}; empty if it cannot be read. */
   readonly head: Uint8Array;
   /** True if the user has named the file itself, and not its folder. */
   readonly isNamed: boolean;
 }
 
-export type FileState =
+export type BackupFileState =
   | 'unread'
   | 'encrypted'
   | 'empty'
@@ -39,10 +39,10 @@ export type FileState =
   | 'unfinished'
   | 'incremental';
 
-export interface BackupRow extends Pick<StoredFile, 'location' | 'name' | 'bytes'> {
+export interface BackupRow extends Pick<BackupFile, 'location' | 'name' | 'bytes'> {
   /** When it was saved, in milliseconds since 1970. */
   readonly time: number | undefined;
-  readonly state: FileState;
+  readonly state: BackupFileState;
   /**
    * Whether it is meant to be a backup. A log beside the backups is not, and only the content of an archive shows it.
    */
@@ -59,12 +59,12 @@ const unfinishedName = /\.(?:part|partial|tmp)(?:\.gz)?$|(?:^|\/)incomplete\.db$
 const companionName = /(?:^|\/)static_kuberesources_[^/]*$/;
 
 /** Returns true for an incremental backup in a folder. Its name says enough, so a listing need not read it. */
-export function isListedIncrement({ location, isNamed }: Pick<StoredFile, 'location' | 'isNamed'>): boolean {
+export function isListedIncrement({ location, isNamed }: Pick<BackupFile, 'location' | 'isNamed'>): boolean {
   return !isNamed && parseBackupPart(location)?.isFull === false;
 }
 
 /** Returns a row for each backup and for each other file, the newest first. */
-export function listBackupRows(all: readonly StoredFile[]): readonly BackupRow[] {
+export function listBackupRows(all: readonly BackupFile[]): readonly BackupRow[] {
   const files = all.filter(file => !isListedIncrement(file));
   const series = new Set(files.filter(({ head }) => peekFormat(head) === 'database').map(nameStem));
   const rows = files.map((file): BackupRow => {
@@ -83,15 +83,15 @@ export function listBackupRows(all: readonly StoredFile[]): readonly BackupRow[]
       isBackup: !isOther && (isExpected || (canBe && 'perhaps')),
     };
   });
-  return addIncrements(rows, all).sort(newestFirst);
+  return addIncrements(rows, all).sort(newestBackupFirst);
 }
 
 /** Adds the incremental backups to the row of their full one. Those without one get one row. */
-function addIncrements(rows: readonly BackupRow[], files: readonly StoredFile[]): BackupRow[] {
+function addIncrements(rows: readonly BackupRow[], files: readonly BackupFile[]): BackupRow[] {
   const byLocation = new Map(rows.map(row => [row.location, row]));
   const listed = new Map(files.filter(({ isNamed }) => !isNamed).map(file => [file.location, file]));
   for (const locations of groupBy([...listed.keys()], location => dirname(location)).values()) {
-    const parts = listParts(locations);
+    const parts = listBackupParts(locations);
     for (const end of listLastBackupParts(parts).filter(({ isFull }) => !isFull)) {
       const [first = end, ...rest] = chooseParts({ parts, end });
       const { name = '', bytes = 0 } = listed.get(first.path) ?? {};
@@ -103,30 +103,30 @@ function addIncrements(rows: readonly BackupRow[], files: readonly StoredFile[])
 }
 
 /** A pipe has no time, and comes first. */
-export function newestFirst(a: BackupRow, b: BackupRow): number {
+export function newestBackupFirst(a: BackupRow, b: BackupRow): number {
   const one = a.time ?? Number.MAX_VALUE;
   const other = b.time ?? Number.MAX_VALUE;
   return other - one || b.name.localeCompare(a.name, 'en', { numeric: true });
 }
 
 /** Returns what the names of the files of one job have in common. */
-export function nameSeries({ name }: Pick<StoredFile, 'name'>): string {
+export function nameBackupSeries({ name }: Pick<BackupFile, 'name'>): string {
   return name.replaceAll(/\d+/g, '0');
 }
 
 /** A job that fails can leave its file without the ending. */
-function nameStem(file: StoredFile): string {
-  return nameSeries(file).replace(backupEnding, '');
+function nameStem(file: BackupFile): string {
+  return nameBackupSeries(file).replace(backupEnding, '');
 }
 
 /** Returns the format of a file, or of its content if that is packed with gzip or zlib. */
 export function peekFormat(head: Uint8Array): FileFormat | undefined {
-  const format = formatOf(head);
+  const format = fileFormatOf(head);
   if (format !== 'gzip' && format !== 'zlib') {
     return format;
   }
   try {
-    return formatOf(unzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }));
+    return fileFormatOf(unzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }));
   } catch {
     // Opening it reports the reason.
     return format;
@@ -148,14 +148,14 @@ const containers: ReadonlySet<FileFormat | undefined> = new Set([
   '7z',
 ] as const);
 
-function judgeFile({ name, bytes, head, isNamed }: StoredFile): FileState {
+function judgeFile({ name, bytes, head, isNamed }: BackupFile): BackupFileState {
   if (!isNamed && unfinishedName.test(name)) {
     return 'unfinished';
   }
   if (head.length === 0) {
     return bytes === 0 ? 'empty' : 'unreadable';
   }
-  if (formatOf(head) === 'database' && bytes < readDatabaseSize(head)) {
+  if (fileFormatOf(head) === 'database' && bytes < readDatabaseSize(head)) {
     return 'truncated';
   }
   const format = peekFormat(head);
@@ -182,7 +182,7 @@ const minPageBytes = 4096;
 function mayHaveUnknownFormat(head: Uint8Array, bytes: number): boolean {
   const isText = head.every(byte => byte >= firstTextByte);
   const hasWholePages = [0, digestBytes].includes(bytes % minPageBytes);
-  return formatOf(head) === undefined && !isText && !hasWholePages;
+  return fileFormatOf(head) === undefined && !isText && !hasWholePages;
 }
 
 /** Positions in the first page (etcd-io/bbolt, internal/common/meta.go). */
@@ -191,8 +191,8 @@ const pageCountAt = 56;
 
 function readDatabaseSize(head: Uint8Array): number {
   const page = Buffer.from(head);
-  return page.length < headBytes
-    ? headBytes
+  return page.length < backupHeadBytes
+    ? backupHeadBytes
     : page.readUInt32LE(pageSizeAt) * Number(page.readBigUInt64LE(pageCountAt));
 }
 
@@ -205,7 +205,7 @@ const dayTolerance = 37 * hour;
  * Returns when a backup was probably saved, in milliseconds since 1970. A copy has the date of the copying, so a time
  * in the name counts if it is earlier.
  */
-export function estimateBackupTime({ name, modifiedAt }: Pick<StoredFile, 'name' | 'modifiedAt'>): number | undefined {
+export function estimateBackupTime({ name, modifiedAt }: Pick<BackupFile, 'name' | 'modifiedAt'>): number | undefined {
   const { time, tolerance } = readTimeInName(name);
   return modifiedAt !== undefined && time + tolerance < modifiedAt ? time : modifiedAt;
 }

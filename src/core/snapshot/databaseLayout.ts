@@ -4,7 +4,7 @@
  * checksum over these. The valid meta page with the higher transaction ID is the current one.
  */
 import { EtcdscopeError } from '../base/errors';
-import { formatBytes, formatOf } from './fileFormat';
+import { fileFormatOf, formatBytes } from './fileFormat';
 import { readExactly, readUint32, readUint64, readUpTo } from './internal/pages/fileReads';
 
 export interface DatabaseLayout {
@@ -56,7 +56,7 @@ export function readDatabaseLayout(file: number, fileSize: number): DatabaseLayo
   const valid = [first, second].filter(meta => meta !== undefined && meta.problem === undefined) as Meta[];
   const [newest, older] = valid.sort((a, b) => (a.transaction < b.transaction ? 1 : -1));
   if (!newest) {
-    const format = formatOf(readUpTo(file, 0, formatBytes));
+    const format = fileFormatOf(readUpTo(file, 0, formatBytes));
     throw new EtcdscopeError('snapshot.notDatabase', { reason: first.problem, ...(format && { format }) });
   }
   const pageCount = Math.min(newest.highWater, Math.floor(fileSize / newest.pageSize));

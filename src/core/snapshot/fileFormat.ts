@@ -69,11 +69,11 @@ const patterns: readonly (readonly [FileFormat, RegExp])[] = [
 ];
 
 /** Returns undefined for a format that is not known here, which says nothing about the file. */
-export function formatOf(bytes: Uint8Array): FileFormat | undefined {
+export function fileFormatOf(bytes: Uint8Array): FileFormat | undefined {
   const head = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, formatBytes));
   if (head.length >= skippableHeaderBytes && isSkippable(head)) {
     // pzstd begins with such a frame. LZ4 has the same ones, so the next frame decides.
-    return formatOf(head.subarray(skippableHeaderBytes + head.readUInt32LE(4))) === 'lz4' ? 'lz4' : 'zstd';
+    return fileFormatOf(head.subarray(skippableHeaderBytes + head.readUInt32LE(4))) === 'lz4' ? 'lz4' : 'zstd';
   }
   const start = head.toString('latin1');
   const [found] = signatures.find(([, at, text]) => start.startsWith(text, at)) ?? [];
@@ -101,7 +101,7 @@ function isLzwBackup(bytes: Uint8Array): boolean {
   return content.startsWith(databaseMagic, databaseMagicAt) || incrementsStart.test(content);
 }
 
-/** Returns the first bytes of a stream, enough for {@link formatOf}, and the stream from its beginning. */
+/** Returns the first bytes of a stream, enough for {@link fileFormatOf}, and the stream from its beginning. */
 export async function peekStreamStart(
   chunks: AsyncIterable<Uint8Array>,
 ): Promise<{ readonly start: Uint8Array; readonly content: AsyncIterable<Uint8Array> }> {
@@ -124,7 +124,7 @@ export async function peekStreamStart(
 const unsupportedFormats: ReadonlySet<unknown> = new Set<FileFormat>(['xz', 'bzip2', 'lz4', '7z', 'encrypted']);
 
 /** Returns true for a format that can contain an intact backup, but that only a different program opens. */
-export function isUnsupported(format: unknown): boolean {
+export function isUnsupportedFormat(format: unknown): boolean {
   return unsupportedFormats.has(format);
 }
 

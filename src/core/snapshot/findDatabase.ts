@@ -5,7 +5,7 @@ import { EtcdscopeError, hasCode } from '../base/errors';
 import { fullPath } from '../base/regularFile';
 import { findLogFolder } from './logFiles';
 import type { PackedFormat } from './unpacking';
-import { readFormat } from './unpacking';
+import { readPackedFormat } from './unpacking';
 
 /** Names in a folder that are examined. */
 const maxNames = 200;
@@ -38,7 +38,7 @@ async function only(
 ): Promise<string | undefined> {
   const found: string[] = [];
   for (const file of files) {
-    if ((await isFile(file)) && isWanted(await readFormat(file))) {
+    if ((await isFile(file)) && isWanted(await readPackedFormat(file))) {
       found.push(file);
     }
   }

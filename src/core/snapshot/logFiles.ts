@@ -30,7 +30,7 @@ export interface SegmentNames {
  * Returns the names of the log's files in a folder.
  * @throws EtcdscopeError `file.unreadable`, also with the reason `noLog` if the folder has no log.
  */
-export async function segmentsIn(folder: string): Promise<SegmentNames> {
+export async function listLogSegments(folder: string): Promise<SegmentNames> {
   const all = (await filesIn(folder)).filter(name => segmentName.test(name)).sort();
   if (all.length === 0) {
     throw new EtcdscopeError('file.unreadable', { path: folder, reason: 'noLog' });

@@ -10,7 +10,7 @@ import { putsIn } from './internal/wal/loggedRequest';
 import { LogRecords, recordType } from './internal/wal/logRecords';
 import { entryType, readRaftEntry } from './internal/wal/raftEntry';
 import { RequestReader } from './internal/wal/requestReader';
-import { maxSegmentBytes, segmentsIn } from './logFiles';
+import { listLogSegments, maxSegmentBytes } from './logFiles';
 
 export interface ReadLog {
   readonly files: number;
@@ -35,7 +35,7 @@ export async function readLoggedPuts(
   onPut: (bytes: Uint8Array, put: LoggedPut) => void,
   signal?: AbortSignal,
 ): Promise<ReadLog> {
-  const { names, isComplete: hasAll } = await segmentsIn(folder);
+  const { names, isComplete: hasAll } = await listLogSegments(folder);
   let isComplete = hasAll;
   for (const [index, name] of names.entries()) {
     const bytes = await readRegularFile(join(fullPath(folder), name), maxSegmentBytes);

@@ -16,7 +16,7 @@ import type { FileSurvey } from './internal/survey/surveyFile';
 import type { JobOptions } from './runJob';
 import { makeKeyIndex, runJob } from './runJob';
 import type { KineOrigin, SnapshotDescription, SnapshotStatus } from './snapshotDescription';
-import { databaseSize } from './snapshotDigest';
+import { sizeWithoutDigest } from './snapshotDigest';
 import { SnapshotStore } from './snapshotStore';
 
 export interface FileStatus {
@@ -110,7 +110,7 @@ export async function openSnapshot(
     const file = await openForReading(path);
     let digest: StartedDigest | undefined;
     try {
-      const layout = readDatabaseLayout(file.handle.fd, databaseSize(file.size));
+      const layout = readDatabaseLayout(file.handle.fd, sizeWithoutDigest(file.size));
       digest = startsDigest?.(file.size) ? new StartedDigest(file, options.signal) : undefined;
       const { data, recoveredLeaves } = await makeIndex(file, options);
       const index = new KeyIndex(data);

@@ -9,7 +9,7 @@ import { namingPath } from './internal/indexedStore';
 import { maxCompared } from './internal/wal/replay';
 import type { ReplayedLog } from './internal/wal/replayLog';
 import type { SegmentNames } from './logFiles';
-import { findLogFolder, segmentsIn } from './logFiles';
+import { findLogFolder, listLogSegments } from './logFiles';
 import { openForReading } from './openSnapshot';
 import type { JobOptions } from './runJob';
 import { runInThread, runJob } from './runJob';
@@ -46,7 +46,7 @@ export async function openWriteAheadLog(
   const folder = await findLogFolder(path);
   const states = join(dirname(folder), 'snap');
   const folders = [folder, ...(await Promise.all(logs.map(findLogFolder)))];
-  const found = await Promise.all(folders.map(segmentsIn));
+  const found = await Promise.all(folders.map(listLogSegments));
   const [own] = found as [SegmentNames];
   const opened: OpenFile[] = [];
   const release = async () => {

@@ -131,7 +131,7 @@ export function isDisputed({ disputed, areUsersDisputed, contradiction, database
 }
 
 /** Returns true if the result is exactly what the cluster had at its revision, as far as the sources can show. */
-export function isCertain(account: RebuildAccount): boolean {
+export function isRebuildCertain(account: RebuildAccount): boolean {
   const { keys, log } = account;
   const doubts = [
     keys.total === 0,
@@ -161,6 +161,6 @@ export interface BackupChain extends UsedParts {
   readonly base: SnapshotDescription | undefined;
 }
 
-export function listLeftOut({ parts }: Pick<BackupChain, 'parts'>): readonly ChainPart[] {
+export function listLeftOutParts({ parts }: Pick<BackupChain, 'parts'>): readonly ChainPart[] {
   return parts.filter(({ leftOut }) => leftOut !== undefined);
 }

@@ -1,14 +1,14 @@
 import { type FileHandle, lstat, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
-import { checkReplaceable, partialPath, removeWithProcess } from '../base/partialFiles';
+import { checkReplaceable, partialPath, removePartialFilesAtExit } from '../base/partialFiles';
 import { createPrivateFile, fullPath, type OpenFile, openRegularFile, syncFolder } from '../base/regularFile';
 import { namingPath } from './internal/indexedStore';
 import type { KeyChoices } from './internal/rebuild/chooseKeys';
 import type { LogOfSource } from './internal/rebuild/joinedLog';
 import { maxSources, type RebuildFiles } from './internal/rebuild/rebuildFile';
 import type { DatabaseFile } from './internal/rebuild/storedTree';
-import { segmentsIn } from './logFiles';
+import { listLogSegments } from './logFiles';
 import { openForReading, readStatus } from './openSnapshot';
 import type { BackupChain, RebuildAccount } from './rebuildAccount';
 import { type JobOptions, runInThread, runJob } from './runJob';
@@ -113,7 +113,7 @@ async function openSources(
     }
     if (log !== undefined) {
       const segments = [];
-      for (const segment of (await segmentsIn(log)).names) {
+      for (const segment of (await listLogSegments(log)).names) {
         segments.push(keep(await openRegularFile(join(log, segment))));
       }
       logs.push({ source, segments });
@@ -130,7 +130,7 @@ async function writeFile(
 ): Promise<RebuildAccount> {
   const { signal, onProgress } = options;
   const partial = partialPath(path);
-  const cleanup = await removeWithProcess([partial]);
+  const cleanup = await removePartialFilesAtExit([partial]);
   let file: FileHandle | undefined;
   try {
     file = await createPrivateFile(partial);

@@ -20,6 +20,6 @@ export function hasDigest(fileSize: number): boolean {
 }
 
 /** Returns the size of the database in a file, in bytes. */
-export function databaseSize(fileSize: number): number {
+export function sizeWithoutDigest(fileSize: number): number {
   return hasDigest(fileSize) ? fileSize - digestBytes : fileSize;
 }

@@ -14,7 +14,7 @@ import { openRegularFile } from '../base/regularFile';
 import { blockHeaderBytes, readBlockHeader, readFrameHeader } from '../base/zstdHeaders';
 import { ByteStream } from './byteStream';
 import type { FileFormat } from './fileFormat';
-import { formatBytes, formatOf } from './fileFormat';
+import { fileFormatOf, formatBytes } from './fileFormat';
 import { unpackLzw } from './internal/archive/lzwStream';
 import { notUnpacked } from './internal/archive/notUnpacked';
 import { isSkippable } from './internal/archive/zstdStream';
@@ -126,14 +126,14 @@ export interface PackedFormat {
  * Returns the formats of a file; nothing if they are unknown, or if it cannot be read: opening it afterwards reports
  * the reason.
  */
-export async function readFormat(path: string): Promise<PackedFormat> {
+export async function readPackedFormat(path: string): Promise<PackedFormat> {
   const file = await openRegularFile(path).catch(() => undefined);
   if (!file) {
     return {};
   }
   try {
     const { buffer, bytesRead } = await file.handle.read(new Uint8Array(formatBytes), 0, formatBytes, 0);
-    const format = formatOf(buffer.subarray(0, bytesRead));
+    const format = fileFormatOf(buffer.subarray(0, bytesRead));
     if (!isCompressed(format)) {
       return format === undefined ? {} : { format, content: format };
     }
@@ -173,7 +173,7 @@ async function firstUnpacked(handle: FileHandle, format: FileFormat | undefined)
   const packed = handle.createReadStream({ start: 0, autoClose: false });
   try {
     for await (const chunk of decompress(packed, format)) {
-      return formatOf(chunk);
+      return fileFormatOf(chunk);
     }
     return undefined;
   } catch {
@@ -203,7 +203,7 @@ export async function* limitUnpackedSize(
 }
 
 /** Returns the free space of the disk in bytes. Throws if `bytes` do not fit. */
-export async function requireSpace(directory: string, bytes: number): Promise<number> {
+export async function requireSpaceToUnpack(directory: string, bytes: number): Promise<number> {
   const { bavail, bsize } = await statfs(directory);
   const free = bavail * bsize;
   if (free < bytes + spareBytes) {

@@ -7,8 +7,8 @@ import type { JsonObject } from '../kubernetes/json';
 import { objectAt, objectsAt } from '../kubernetes/json';
 import type { StoredPlace } from '../kubernetes/registryObjects';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
-import type { Address } from '../kubernetes/serviceAddresses';
-import { addressesOfService, maxAddresses } from '../kubernetes/serviceAddresses';
+import type { ServiceAddress } from '../kubernetes/serviceAddresses';
+import { addressesOfService, maxServiceAddresses } from '../kubernetes/serviceAddresses';
 import type { ObjectSource } from './objectLinks';
 import { nameIn, readObjectFacts } from './objectLinks';
 import type { ReturningObject } from './returningObject';
@@ -16,7 +16,7 @@ import type { ReturningObject } from './returningObject';
 export interface AddressConflict {
   /** The Service or Ingress that returns. */
   readonly key: Uint8Array;
-  readonly address: Address;
+  readonly address: ServiceAddress;
   /** The one that has the address now. */
   readonly holder: Uint8Array;
 }
@@ -31,11 +31,11 @@ const directories: ReadonlyMap<string, string> = new Map([
 const maxCompared = 20_000;
 
 /** Returns the addresses of a Service or an Ingress that it should not share with others. */
-export function addressesOf(object: JsonObject): readonly Address[] {
+export function addressesOf(object: JsonObject): readonly ServiceAddress[] {
   return object.kind === 'Service' ? addressesOfService(object) : hostsOf(object);
 }
 
-function hostsOf(object: JsonObject): readonly Address[] {
+function hostsOf(object: JsonObject): readonly ServiceAddress[] {
   const spec = objectAt(object, 'spec');
   const annotations = objectAt(object, 'metadata', 'annotations');
   const ingressClass = nameIn(spec, 'ingressClassName') ?? nameIn(annotations, 'kubernetes.io/ingress.class');
@@ -45,7 +45,7 @@ function hostsOf(object: JsonObject): readonly Address[] {
   });
   // Joined after the limit: a rule can have a long host and many paths.
   const texts = places
-    .slice(0, maxAddresses)
+    .slice(0, maxServiceAddresses)
     .map(({ rule, path }) => `${nameIn(rule, 'host') ?? '*'}${nameIn(path, 'path') ?? '/'}`);
   return [...new Set(texts)].map(text => ({ kind: 'host', text, ...(ingressClass && { ingressClass }) }));
 }
@@ -58,7 +58,7 @@ function hostsOf(object: JsonObject): readonly Address[] {
  */
 export async function findAddressConflicts(
   target: ObjectSource,
-  addressed: readonly ReturningObject<readonly Address[]>[],
+  addressed: readonly ReturningObject<readonly ServiceAddress[]>[],
   returning: ReadonlySet<string>,
   { signal }: CallOptions,
 ): Promise<{ readonly conflicts: readonly AddressConflict[]; readonly isComplete: boolean }> {
@@ -101,6 +101,6 @@ function directoryOf({ place: { prefix, described } }: ReturningObject<unknown>)
 }
 
 /** Several API servers can store their objects in one etcd. */
-function identityOf({ prefix }: StoredPlace, { kind, text, ingressClass = '' }: Address): string {
+function identityOf({ prefix }: StoredPlace, { kind, text, ingressClass = '' }: ServiceAddress): string {
   return JSON.stringify([prefix, kind, text, ingressClass]);
 }

@@ -9,7 +9,7 @@ import type { EtcdStore } from '../etcd/etcdStore';
 import type { GuardedWrite } from '../etcd/lostWrite';
 import { readKey } from '../keyspace/readKey';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
-import type { ChangePlan, PlannedChange, Rebase } from './changePlan';
+import type { ChangePlan, ChangeRebase, PlannedChange } from './changePlan';
 import { sharingRevisions, watchedBy, withDistinctRevisions } from './distinctRevisions';
 import { expectedState, maxWriteAttempts, pauseAfterConflict } from './writeAttempts';
 
@@ -122,7 +122,7 @@ export async function applyChanges(
 async function retryConflict(
   store: EtcdStore,
   { change: planned }: AppliedChange,
-  rebase: Rebase,
+  rebase: ChangeRebase,
   { signal }: ApplyOptions,
 ): Promise<ChangeReport> {
   try {

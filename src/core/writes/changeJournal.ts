@@ -137,7 +137,7 @@ export interface WrittenKeys {
  * clients.
  * @throws any error of the store.
  */
-export async function writtenKeys(
+export async function writtenKeysOfJournal(
   store: Pick<EtcdReader, 'range' | 'ranges'>,
   { keys = [], count, createsBelow, history }: InterruptedChange,
 ): Promise<WrittenKeys> {

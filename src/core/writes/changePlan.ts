@@ -31,7 +31,7 @@ export interface PlannedChange {
 }
 
 /** Returns a planned change as it applies to a newer state of its key; undefined if that state is a conflict. */
-export type Rebase = (change: PlannedChange, current: KeyValue) => Promise<PlannedChange | undefined>;
+export type ChangeRebase = (change: PlannedChange, current: KeyValue) => Promise<PlannedChange | undefined>;
 
 /** The changes that `applyChanges` writes, and how it can group them into transactions. */
 export interface ChangePlan {
@@ -44,7 +44,7 @@ export interface ChangePlan {
   /** True if the changes do not depend on each other: several transactions are then sent at the same time. */
   readonly isUnordered?: boolean;
   /** Without it, every write of another client is a conflict. */
-  readonly rebase?: Rebase;
+  readonly rebase?: ChangeRebase;
 }
 
 /** The keys that are read in one transaction. Together their values can have 24 MiB. */

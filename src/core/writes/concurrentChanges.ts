@@ -4,6 +4,7 @@
  * Controllers keep writing an object while a person reads a question about it. These rules decide which of their writes
  * leave the answer valid, so that the write is repeated on the newest state instead of failing.
  */
+
 import { hasCode } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
@@ -11,26 +12,12 @@ import { readKey, readKeyAtRevision } from '../keyspace/readKey';
 import type { DecodedValue } from '../kubernetes/decodedValue';
 import { decodeValue } from '../kubernetes/decodeValue';
 import type { JsonObject } from '../kubernetes/json';
-import { equalJson, isBeingDeleted, textAt, withValueAt } from '../kubernetes/json';
+import { equalJson, textAt, withValueAt } from '../kubernetes/json';
 import { withoutFields } from '../kubernetes/objectCopies';
 import { wholeObject } from '../kubernetes/shownValue';
-import type { Rebase } from './changePlan';
+import type { ChangeRebase } from './changePlan';
 import type { ValueCodec } from './valueCodec';
 import { maxWriteAttempts, pauseAfterConflict } from './writeAttempts';
-
-/**
- * A change that ends the object that a person has seen: `replaced` by one with a different uid, or marked as
- * `deleting`.
- */
-export type LifecycleChange = 'replaced' | 'deleting';
-
-/** Returns how the life of an object has changed between two of its states; undefined if it has not. */
-export function findLifecycleChange(before: JsonObject, after: JsonObject): LifecycleChange | undefined {
-  if (textAt(before, 'metadata', 'uid') !== textAt(after, 'metadata', 'uid')) {
-    return 'replaced';
-  }
-  return isBeingDeleted(after) && !isBeingDeleted(before) ? 'deleting' : undefined;
-}
 
 /** Returns true if two states have the same uid, and differ at most in `status` and in the record of who wrote it. */
 export function isSameExceptStatus(before: JsonObject, after: JsonObject): boolean {
@@ -67,7 +54,10 @@ export interface ShownKeyspace {
  * is compacted.
  * @throws whatever the reader throws.
  */
-export async function isAsShown({ reader, codec, revision }: ShownKeyspace, current: KeyValue): Promise<boolean> {
+export async function isUnchangedSinceShown(
+  { reader, codec, revision }: ShownKeyspace,
+  current: KeyValue,
+): Promise<boolean> {
   if (current.modRevision <= revision) {
     return true;
   }
@@ -76,7 +66,7 @@ export async function isAsShown({ reader, codec, revision }: ShownKeyspace, curr
 }
 
 /** Returns the rule of a plan whose changes stay valid if only a status has changed. */
-export function ignoringStatus(codec: ValueCodec): Rebase {
+export function rebaseIgnoringStatus(codec: ValueCodec): ChangeRebase {
   return async (change, current) =>
     change.before && (await isStatusUpdate(codec, change.before, current)) ? { ...change, before: current } : undefined;
 }

@@ -11,7 +11,7 @@ import { walkValues } from '../keyspace/walkValues';
 import { keysPerTransaction } from './changePlan';
 
 /** Yields the keys with a prefix. */
-export async function* pagesBelow(
+export async function* keyPagesBelow(
   reader: KeyspaceReader,
   prefix: Uint8Array,
   { signal, revision, sharesMemory = false }: ReadAtOptions & Pick<WalkValuesOptions, 'sharesMemory'>,
@@ -26,7 +26,7 @@ export async function* pagesBelow(
 const pageBytes = 2 * 1024 * 1024;
 
 /** Yields those of some keys that exist. */
-export async function* readPages(
+export async function* readKeyPages(
   reader: KeyspaceReader,
   keys: readonly Pick<KeyValue, 'key'>[],
   { signal, revision }: ReadAtOptions,

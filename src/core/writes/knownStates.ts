@@ -5,12 +5,12 @@
  * has set up again can have the same revisions, so a key that does not exist there says nothing.
  */
 import { equalBytes } from '../base/bytes';
-import { digestOf } from '../base/checksums';
+import { digestOfValue } from '../base/checksums';
 import { batchesOf, groupBy } from '../base/collections';
 import { hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdReader } from '../etcd/etcdReader';
-import type { KeySample } from '../keyspace/countKeys';
+import type { KeySample } from '../keyspace/sampleKeys';
 import { keysPerTransaction } from './changePlan';
 
 /** What a key was at a revision. */
@@ -26,7 +26,7 @@ export function knownStatesOf({ keys, modRevisions, values = [], revision }: Key
     key: keys[index] as Uint8Array,
     modRevision: modRevisions[index] as bigint,
     revision,
-    content: digestOf(value),
+    content: digestOfValue(value),
   }));
 }
 
@@ -63,6 +63,6 @@ export async function checkHistory(
 function isSame({ modRevision, content }: KnownState, found: KeyValue | undefined): boolean {
   return (
     found?.modRevision === modRevision &&
-    (typeof content === 'string' ? digestOf(found.value) === content : equalBytes(found.value, content))
+    (typeof content === 'string' ? digestOfValue(found.value) === content : equalBytes(found.value, content))
   );
 }

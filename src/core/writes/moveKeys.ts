@@ -2,7 +2,7 @@
 
 import { LRUCache } from 'lru-cache';
 import { concatBytes, hexFromBytes, startsWithBytes } from '../base/bytes';
-import { digestOf } from '../base/checksums';
+import { digestOfValue } from '../base/checksums';
 import type { KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd/etcdStore';
 import { readAtRestNames } from '../kubernetes/atRestLabel';
@@ -12,11 +12,11 @@ import type { LeftReason } from './applyChanges';
 import type { MoveRequest } from './changeJournal';
 import type { PlannedChange } from './changePlan';
 import type { ShownKeyspace } from './concurrentChanges';
-import { isAsShown } from './concurrentChanges';
+import { isUnchangedSinceShown } from './concurrentChanges';
 import { FormerStates } from './formerStates';
 import type { PageChanges, PagesOptions, PagesReport } from './internal/changePages';
 import { changePages } from './internal/changePages';
-import { pagesBelow, readPages } from './keyPages';
+import { keyPagesBelow, readKeyPages } from './keyPages';
 import type { KnownState } from './knownStates';
 import { checkHistory } from './knownStates';
 import { settleChanges } from './settleChanges';
@@ -80,7 +80,7 @@ export async function moveKeys(
     if (obstacle) {
       return obstacle;
     }
-    if (!isCopy && shown && !(await isAsShown(shown, keyValue))) {
+    if (!isCopy && shown && !(await isUnchangedSinceShown(shown, keyValue))) {
       return 'changed';
     }
     const value = isCopy ? await rewrite?.(keyValue) : undefined;
@@ -91,7 +91,7 @@ export async function moveKeys(
   const movedKeys = new LRUCache<string, MovedKey>({ max: maxMovedKeys });
   const known: KnownState[] = [];
   const didChange = ({ modRevision }: KeyValue, { key, value }: PlannedChange, revision: bigint) => {
-    const digest = digestOf(value as Uint8Array);
+    const digest = digestOfValue(value as Uint8Array);
     movedKeys.set(hexFromBytes(key), { formerRevision: modRevision, digest });
     if (known.length < maxKnown) {
       known.push({ key: key.slice(), modRevision: revision, revision, content: digest });
@@ -122,7 +122,7 @@ export async function undoMove(
   const plan = (before: KeyValue): PlannedChange | undefined => {
     const { key, value, lease } = before;
     const digest = movedKeys.get(hexFromBytes(key))?.digest;
-    if (!revisions.has(states.revisionOf(before)) || (digest !== undefined && digest !== digestOf(value))) {
+    if (!revisions.has(states.revisionOf(before)) || (digest !== undefined && digest !== digestOfValue(value))) {
       return undefined;
     }
     return isCopy
@@ -142,7 +142,7 @@ export async function undoMove(
  * Returns true if {@link moveKeys} finishes an interrupted request when it is called again. From `a/a/` to `a/`, keys
  * that have moved can be among those to move, and would move twice.
  */
-export function isRepeatable({ from, to, isPrefix }: MoveRequest): boolean {
+export function isMoveRepeatable({ from, to, isPrefix }: MoveRequest): boolean {
   return !isPrefix || !startsWithBytes(from, to);
 }
 
@@ -152,7 +152,7 @@ async function movePages(
   changes: Pick<PageChanges, 'plan' | 'didChange'>,
   options: PagesOptions,
 ): Promise<Omit<MoveReport, 'movedKeys' | 'known'>> {
-  const pages = () => (isPrefix ? pagesBelow(store, from, options) : readPages(store, [{ key: from }], options));
+  const pages = () => (isPrefix ? keyPagesBelow(store, from, options) : readKeyPages(store, [{ key: from }], options));
   // What is copied stays, so its name does not become free.
   const isAmongSources = (key: Uint8Array) => !isCopy && startsWithBytes(key, from);
   const { changed, ...report } = await changePages(store, { ...changes, pages, isAmongSources, maxRounds }, options);

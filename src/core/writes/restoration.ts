@@ -15,14 +15,14 @@ import { placeOfStoredKey } from '../kubernetes/registryObjects';
 import type { AppliedChange, ApplyOptions } from './applyChanges';
 import type { DesiredKey, PlannedChange } from './changePlan';
 import { planChanges } from './changePlan';
-import { ignoringStatus, isAsShown } from './concurrentChanges';
+import { isUnchangedSinceShown, rebaseIgnoringStatus } from './concurrentChanges';
 import { applyReturning } from './internal/restoration/applyReturning';
 import type { ClaimedVolumes } from './internal/restoration/claimedVolumes';
 import type { ReturningKey, ReturnPlan } from './internal/restoration/planReturn';
 import { planReturn } from './internal/restoration/planReturn';
 import type { ObjectLinks } from './objectLinks';
 import { readObjectLinks } from './objectLinks';
-import { readAtOnce, readStates, usableStates } from './usableStates';
+import { readAtOnce, readFormerStates, usableStates } from './usableStates';
 import type { ValueCodec } from './valueCodec';
 import { valueToWrite, withLaterGeneration } from './valueToWrite';
 
@@ -141,7 +141,7 @@ export async function carryOutRestoration(
       const done = applied.length;
       const { changes, reason } = await applyReturning(
         store,
-        { changes: next.changes, unchanged: 0, groupOf, rebase: ignoringStatus(source.codec) },
+        { changes: next.changes, unchanged: 0, groupOf, rebase: rebaseIgnoringStatus(source.codec) },
         { codec: source.codec, signal, onProgress: count => onProgress?.(done + count) },
       );
       applied = [...applied, ...changes];
@@ -166,7 +166,7 @@ async function listChanges(
   const missing = batch.filter(({ state }) => !state);
   const read = new Map<PlannedKey, KeyValue | undefined | 'compacted'>();
   for (const part of batchesOf(missing, readAtOnce)) {
-    for (const [index, state] of (await readStates(reader, part, { signal })).entries()) {
+    for (const [index, state] of (await readFormerStates(reader, part, { signal })).entries()) {
       read.set(part[index] as PlannedKey, state);
     }
   }
@@ -208,7 +208,7 @@ async function isExpected(
   current: KeyValue | undefined,
 ): Promise<boolean> {
   if (current && revision !== undefined && expectedModRevision <= revision && current.modRevision > revision) {
-    return isAsShown({ ...target, revision }, current);
+    return isUnchangedSinceShown({ ...target, revision }, current);
   }
   return (current?.modRevision ?? 0n) === expectedModRevision;
 }

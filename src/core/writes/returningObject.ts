@@ -4,7 +4,7 @@ import type { StoredPlace } from '../kubernetes/registryObjects';
 /** Written by kube-controller-manager into every namespace (its root-ca-cert-publisher). */
 export const publishedNames: ReadonlySet<string> = new Set(['kube-root-ca.crt', 'openshift-service-ca.crt']);
 
-export type VolumeState =
+export type ReturningVolumeState =
   /** The volume still belongs to the claim, which gets its data back. */
   | 'kept'
   /** The volume belongs to no claim, and is bound to this one again. */

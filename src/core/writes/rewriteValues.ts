@@ -1,7 +1,7 @@
 /** Changes the values of many keys. */
 
 import { hexFromBytes } from '../base/bytes';
-import { digestOf } from '../base/checksums';
+import { digestOfValue } from '../base/checksums';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd/etcdStore';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
@@ -11,7 +11,7 @@ import { withCurrentStates, withoutValue } from './changePlan';
 import { FormerStates } from './formerStates';
 import type { PagesOptions, PagesReport } from './internal/changePages';
 import { changePages } from './internal/changePages';
-import { pagesBelow, readPages } from './keyPages';
+import { keyPagesBelow, readKeyPages } from './keyPages';
 import type { KnownState } from './knownStates';
 import { checkHistory } from './knownStates';
 import { maxKnown } from './moveKeys';
@@ -81,12 +81,14 @@ export async function rewriteValues(
       applied.push({ change, outcome: 'done', revision: written });
     }
     if (known.length < maxKnown) {
-      const content = digestOf(change.value as Uint8Array);
+      const content = digestOfValue(change.value as Uint8Array);
       known.push({ key: change.key.slice(), modRevision: written, revision: written, content });
     }
   };
   const pages = () =>
-    prefix ? pagesBelow(reader, prefix, { ...options, sharesMemory: !keepsValues }) : readPages(reader, keys, options);
+    prefix
+      ? keyPagesBelow(reader, prefix, { ...options, sharesMemory: !keepsValues })
+      : readKeyPages(reader, keys, options);
   const report = await changePages(store, { pages, plan, didChange, isUnordered: true, maxRounds: 1 }, options);
   return { ...report, applied: keepsValues ? [...applied, ...report.unknown] : [], known };
 }
@@ -112,7 +114,7 @@ export async function undoRewrite(
   const current = new Map<string, KeyValue | undefined>();
   async function* pages(): AsyncGenerator<readonly KeyValue[]> {
     const past = { ...options, revision };
-    for await (const former of prefix ? pagesBelow(reader, prefix, past) : readPages(reader, keys, past)) {
+    for await (const former of prefix ? keyPagesBelow(reader, prefix, past) : readKeyPages(reader, keys, past)) {
       current.clear();
       for await (const [{ key }, state] of withCurrentStates(reader, former, { signal, keysOnly: true })) {
         current.set(hexFromBytes(key), state);

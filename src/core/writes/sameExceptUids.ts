@@ -11,7 +11,7 @@ import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import { replaceUids, uidsIn } from './internal/restoration/replaceUids';
 import type { ObjectSource } from './objectLinks';
 import { readObjectLinks } from './objectLinks';
-import { readStates } from './usableStates';
+import { readFormerStates } from './usableStates';
 
 /**
  * Returns true if two values are the same object with a different uid, as it is after it was restored. Its own uid can
@@ -107,7 +107,7 @@ export async function sameExceptUids(
       placeOfStoredKey(each.key, left.reader.etcdPrefixes) !== undefined,
   );
   const read = ({ reader, revision }: ComparedState) =>
-    readStates(
+    readFormerStates(
       reader,
       candidates.map(({ key }) => ({ key, revision })),
       options,

@@ -84,7 +84,7 @@ export async function* usableStates<T extends PastKey>(
     for (const part of batchesOf(group, readAtOnce)) {
       throwIfAborted(options.signal);
       const wanted = part.map(object => ({ key: object.key, revision: endOf(object) }));
-      for (const [index, found] of (await readStates(reader, wanted, options)).entries()) {
+      for (const [index, found] of (await readFormerStates(reader, wanted, options)).entries()) {
         await yieldIfDue();
         const former = part[index] as T;
         const { key, revision } = wanted[index] as PastKey;
@@ -103,7 +103,7 @@ export async function* usableStates<T extends PastKey>(
 }
 
 /** Returns keys as `readPastKeys` does, however many there are. */
-export async function readStates(
+export async function readFormerStates(
   reader: KeyspaceReader,
   keys: readonly PastKey[],
   options: CallOptions,

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
-import type { NotAskedReason, Problem } from '#core/health/healthFacts';
+import type { NotAskedReason, Problem } from '#core/health/fact';
 import { ownNodesAdvice } from '../quorumText';
 import { errorSummary, writeSentence } from './errorSentences';
 import { errorSubject } from './errorSubject';

@@ -44,7 +44,9 @@ function plainValue(this: Readonly<Record<string, unknown>>, name: string, value
 /** The fields in which a number is milliseconds since 1970. */
 const timeName = /^(?:time|notAfter|notBefore|recordedSince|[a-z]\w*(?:At|Time))$/;
 
-/** Replaces the types that results share, a `TimeSpan`, a `Listed` page and a `WriteOrigin`, with plain fields. */
+/**
+ * Replaces the types that results share, a `RevisionTimeSpan`, a `Listed` page and a `WriteOrigin`, with plain fields.
+ */
 function plainFields([name, value]: [string, unknown]): [string, unknown][] {
   const { from, to, isOpenEnded, items, skip, total, kind, manager } = isRecord(value) ? value : {};
   if (name === 'time' && typeof to === 'number') {

@@ -6,7 +6,7 @@ import { judgeFailure } from '#capabilities/backups/check/judgeFailure';
 import { readOwnPki } from '#capabilities/backups/check/savedPki';
 import { snapshotSource } from '#capabilities/source';
 import { stdinPath } from '#core/base/remotePath';
-import { readFormat } from '#core/snapshot/unpacking';
+import { readPackedFormat } from '#core/snapshot/unpacking';
 import { closeFile, openSnapshotFile, withPath } from '../files/openFile';
 import { temporaryParent } from '../files/temporaryFolder';
 import type { ProgramTools } from '../tunnels/tunnelPrograms';
@@ -51,7 +51,7 @@ async function examineFile(
   const opened = await openSnapshotFile(path, { signal, unpackingDirectory: await temporaryParent() });
   try {
     const backup = snapshotSource({ id: '', name: path, endpoints: [] }, opened.store, {});
-    const isArchive = (await readFormat(path)).content === 'tar';
+    const isArchive = (await readPackedFormat(path)).content === 'tar';
     const ownPki = isArchive && expected.pki === undefined ? await readOwnPki(path) : undefined;
     const extras = { chain: opened.unpacked?.chain, ownPki };
     const { time, checks, description } = await examineBackup(backup, extras, expected, storage, signal);

@@ -16,9 +16,9 @@ import { findProgram, foldersOnPath } from '#core/base/findProgram';
 import { recordFolderProcess } from '#core/base/ownFolders';
 import { canAccess, fullPath } from '#core/base/regularFile';
 import { isOlderRelease } from '#core/snapshot/snapshotDescription';
-import { databaseSize } from '#core/snapshot/snapshotDigest';
+import { sizeWithoutDigest } from '#core/snapshot/snapshotDigest';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import { maxUnpackedBytes, requireSpace, unpackError } from '#core/snapshot/unpacking';
+import { maxUnpackedBytes, requireSpaceToUnpack, unpackError } from '#core/snapshot/unpacking';
 import { maxSocketPath } from '../tunnels/tunnelPrograms';
 
 const run = promisify(execFile);
@@ -96,7 +96,7 @@ export async function restorePrivateMember(
   { restorer }: EtcdPrograms,
   { folder, signal, onStart }: RestoreOptions,
 ): Promise<PrivateMember | undefined> {
-  await requireSpace(folder, fileSize).catch(error => Promise.reject(unpackError(error, path)));
+  await requireSpaceToUnpack(folder, fileSize).catch(error => Promise.reject(unpackError(error, path)));
   const clientUrl = `unix://${clientSocket}`;
   const peerUrl = `unix://${peerSocket}`;
   const env = cleanEnvironment();
@@ -109,7 +109,7 @@ export async function restorePrivateMember(
   // The copy of a database has no digest.
   const file = presentItems([
     resolve(fullPath(path)),
-    databaseSize(fileSize) < fileSize ? undefined : '--skip-hash-check',
+    sizeWithoutDigest(fileSize) < fileSize ? undefined : '--skip-hash-check',
   ]);
   const restoring = run(restorer, ['snapshot', 'restore', ...file, ...identity], {
     cwd: folder,

@@ -11,7 +11,7 @@ import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
 import { findDatabaseRelease, isOlderRelease } from '#core/snapshot/snapshotDescription';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import { pagesBelow } from '#core/writes/keyPages';
+import { keyPagesBelow } from '#core/writes/keyPages';
 import { keysText, millisecondsText, numberText } from '#report/messageText';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 import { openClusterSource } from '../openCluster';
@@ -158,7 +158,7 @@ class Drill {
   private async hashKeys(reader: KeyspaceReader): Promise<{ readonly hash: string; readonly count: number }> {
     const hash = createHash('sha256');
     let count = 0;
-    for await (const page of pagesBelow(reader, emptyBytes, {
+    for await (const page of keyPagesBelow(reader, emptyBytes, {
       signal: this.signal,
       revision: this.snapshot.revision,
     })) {

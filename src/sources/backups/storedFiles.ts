@@ -10,10 +10,10 @@ import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '#core/base/err
 import { createPrivateFile, fullPath, openRegularFile, readRegularFile, statRegularFile } from '#core/base/regularFile';
 import { parseRemotePath, type RemotePath, stdinPath } from '#core/base/remotePath';
 import { singleQuoted } from '#core/base/shellQuoting';
-import { chooseParts, listParts, parseBackupPart } from '#core/snapshot/backupParts';
-import { headBytes, isListedIncrement, type StoredFile } from '#core/snapshot/backupRows';
+import { chooseParts, listBackupParts, parseBackupPart } from '#core/snapshot/backupParts';
+import { type BackupFile, backupHeadBytes, isListedIncrement } from '#core/snapshot/backupRows';
 import { ByteStream } from '#core/snapshot/byteStream';
-import { limitUnpackedSize, requireSpace, unpackError } from '#core/snapshot/unpacking';
+import { limitUnpackedSize, requireSpaceToUnpack, unpackError } from '#core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 import { mayExist } from '../nodes/probeScript';
 import { openRootShell } from '../tunnels/rootShell';
@@ -91,7 +91,7 @@ async function findFiles(root: string, signal: AbortSignal): Promise<readonly st
 async function readHead(path: string): Promise<Uint8Array> {
   const { handle } = await openRegularFile(path);
   const { buffer, bytesRead } = await handle
-    .read(new Uint8Array(headBytes), 0, headBytes, 0)
+    .read(new Uint8Array(backupHeadBytes), 0, backupHeadBytes, 0)
     .finally(() => handle.close());
   return buffer.subarray(0, bytesRead);
 }
@@ -113,7 +113,7 @@ echo "@count $(printf %s "$all" | grep -c '')"
 increment=' \./\(.*/\)\{0,1\}Incr-[0-9]*-[0-9]*-[0-9][^/]*$'
 printf %s "$all" | grep "$increment" | sort -rn | head -n ${maxIncrements} | sed 's/^[0-9]* [0-9]* /@file & /'
 printf %s "$all" | grep -v "$increment" | sort -rn | head -n ${maxListed} | while read -r time size name; do
-  printf '@file %s %s %s %s\n' "$time" "$size" "$(head -c ${headBytes} "$name" | base64 | tr -d '\n')" "$name"
+  printf '@file %s %s %s %s\n' "$time" "$size" "$(head -c ${backupHeadBytes} "$name" | base64 | tr -d '\n')" "$name"
 done`;
 
 /** Succeeds if root would find nothing more than the user does. */
@@ -137,7 +137,7 @@ async function listRemote({ host, path }: RemotePath, tools: ProgramTools, signa
       sudo: refusal,
     });
   }
-  const files = output.split('\n').flatMap((line): StoredFile[] => {
+  const files = output.split('\n').flatMap((line): BackupFile[] => {
     const [, seconds, size, head = '', name] =
       /^@file (\d{1,11}) (\d{1,15}) (\S{0,1400}) (.{1,4096})$/s.exec(line) ?? [];
     if (name === undefined) {
@@ -239,7 +239,7 @@ async function fetchParts(
   const parent = posix.dirname(remote.path);
   const { files } = await listRemote({ ...remote, path: parent }, tools, signal);
   const sizes = new Map(files.filter(({ name }) => !name.includes('/')).map(({ name, bytes }) => [name, bytes]));
-  const parts = listParts([...sizes.keys()]);
+  const parts = listBackupParts([...sizes.keys()]);
   const end = parts.find(({ path }) => path === posix.basename(remote.path));
   if (!end) {
     throw new EtcdscopeError('file.unreadable', { path: location, reason: 'ENOENT' });
@@ -293,7 +293,7 @@ async function* withinFreeSpace(chunks: AsyncIterable<Uint8Array>, folder: strin
   let allowed = 0;
   for await (const chunk of chunks) {
     if (allowed <= 0) {
-      await requireSpace(folder, spaceCheckInterval);
+      await requireSpaceToUnpack(folder, spaceCheckInterval);
       allowed = spaceCheckInterval;
     }
     allowed -= chunk.length;

@@ -6,8 +6,8 @@ import { chooseMainAnswer, type LiveAnswer } from '#core/diagnosis/liveAnswer';
 import { isSplitOff } from '#core/diagnosis/membership';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import { Deadline } from '#core/health/deadline';
+import { settleAsFact } from '#core/health/fact';
 import { type ComparisonOptions, findRevisionGap, hashMembers } from '#core/health/hashMembers';
-import { settleAsFact } from '#core/health/healthFacts';
 
 export interface AnsweringMember {
   /** Has one endpoint. */

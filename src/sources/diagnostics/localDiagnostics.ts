@@ -12,8 +12,8 @@ import { createPrivateFile, fullPath, openRegularFile } from '#core/base/regular
 import { findUtf16, streamAsUtf8 } from '#core/base/textFile';
 import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
 import { archiveEntries } from '#core/snapshot/archiveEntries';
-import { formatOf, peekStreamStart } from '#core/snapshot/fileFormat';
-import { limitUnpackedSize, readFormat, requireSpace, unpackError } from '#core/snapshot/unpacking';
+import { fileFormatOf, peekStreamStart } from '#core/snapshot/fileFormat';
+import { limitUnpackedSize, readPackedFormat, requireSpaceToUnpack, unpackError } from '#core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 
 export interface LocalOptions {
@@ -116,7 +116,7 @@ async function* fileDiagnostics(
     yield { name, kind: 'unread', reason: 'privateKey' };
     return;
   }
-  const { format, content } = await readFormat(path);
+  const { format, content } = await readPackedFormat(path);
   if (format === 'zip' || content === 'tar') {
     yield* archiveDiagnostics(path, name, options);
     return;
@@ -186,7 +186,7 @@ async function* archiveDiagnostics(
 
 async function writeCopy(path: string, content: Content, size = 0): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-  await requireSpace(dirname(path), size);
+  await requireSpaceToUnpack(dirname(path), size);
   // An archive can have the same name twice. The last one counts, as for tar.
   await rm(path, { force: true });
   await pipeTo(content, (await createPrivateFile(path)).createWriteStream());
@@ -203,7 +203,7 @@ export async function* textFile(
   file?: string,
 ): AsyncGenerator<DiagnosticFile, void> {
   const packed = await peekStreamStart(explained(given, name));
-  const isPacked = formatOf(packed.start) === 'gzip';
+  const isPacked = fileFormatOf(packed.start) === 'gzip';
   // The errors of both streams are thrown in the reader.
   const unpacked = () =>
     limitUnpackedSize(
@@ -213,7 +213,7 @@ export async function* textFile(
   const path = isPacked ? undefined : file;
   // A crash leaves zeros in a log, but not in its first line.
   if ((!findUtf16(start) && start.subarray(0, 100).includes(0)) || /\.(?:xz|bz2|zst|lz4)$/.test(name)) {
-    yield { name, kind: 'unread', reason: formatOf(start) === 'database' ? 'snapshot' : 'binary' };
+    yield { name, kind: 'unread', reason: fileFormatOf(start) === 'database' ? 'snapshot' : 'binary' };
     // An entry of an archive must be read completely, or not at all.
     await drain(file === undefined ? content : []);
     return;

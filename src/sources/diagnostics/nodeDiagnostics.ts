@@ -1,7 +1,7 @@
 /** What the probe of a node gives to a diagnosis. */
 
 import { EtcdscopeError } from '#core/base/errors';
-import { hasMember } from '#core/nodes/nodeProfile';
+import { profileHasMember } from '#core/nodes/nodeProfile';
 import { readProfile } from '../nodes/readProfile';
 import { type ProbeOptions, type ProbeOutput, runProbe } from '../nodes/runProbe';
 import { sshSilence } from '../tunnels/ssh';
@@ -39,7 +39,7 @@ export async function* nodeDiagnostics(
   const { profile: probed, texts } = readProfile(output);
   const profile = { ...probed, sshHost: host };
   const name = given ?? profile.hostname;
-  if (hasMember(profile)) {
+  if (profileHasMember(profile)) {
     yield { name: `${name}/`, kind: 'node', profile };
     routes.push({ name: `${name}/status`, endpoint: profile.endpoint, host, profile });
   } else {
@@ -54,7 +54,7 @@ export async function* nodeDiagnostics(
   if (!profile.isComplete) {
     throw new EtcdscopeError('connection.tunnelRefused', { ...destination, reason: 'noSudo', sudo: output.refusal });
   }
-  if (texts.length === 0 && !hasMember(profile)) {
+  if (texts.length === 0 && !profileHasMember(profile)) {
     throw programError(destination, 'nothingFound');
   }
 }

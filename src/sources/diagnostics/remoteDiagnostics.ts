@@ -3,7 +3,7 @@
 import { throwUnless } from '#core/base/errors';
 import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
 import { probePort } from '#core/diagnosis/probePort';
-import { settleAsFact } from '#core/health/healthFacts';
+import { settleAsFact } from '#core/health/fact';
 import { maxLogLines } from '../nodes/probeScript';
 import { getObjects, listEtcdPods, readPodLog, type Scope } from '../tunnels/kubectl';
 import { onlyOf, type ProgramTools } from '../tunnels/tunnelPrograms';

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { hasCode } from '#core/base/errors';
 import { findBackupStore } from '#core/snapshot/backupParts';
 import { findDatabase } from '#core/snapshot/findDatabase';
-import { readFormat } from '#core/snapshot/unpacking';
+import { readPackedFormat } from '#core/snapshot/unpacking';
 
 /** What to open, and as what. */
 export interface FileKind {
@@ -40,6 +40,6 @@ export async function otherKind({ path, isLog }: FileKind, error: unknown): Prom
     return undefined;
   }
   // A single file of a log is of no use without the others.
-  const isPart = (await readFormat(path)).format === 'log';
+  const isPart = (await readPackedFormat(path)).format === 'log';
   return { path: isPart ? dirname(path) : path, isLog: true };
 }

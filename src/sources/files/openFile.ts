@@ -5,7 +5,7 @@ import { removeLeftFolders } from '#core/base/ownFolders';
 import { findBackupStore, parseBackupPart } from '#core/snapshot/backupParts';
 import { openSnapshot, type SnapshotOptions } from '#core/snapshot/openSnapshot';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import { isCompressed, type PackedFormat, readFormat } from '#core/snapshot/unpacking';
+import { isCompressed, type PackedFormat, readPackedFormat } from '#core/snapshot/unpacking';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { unpackStore } from './openStore';
 import { unpackKine } from './unpackKine';
@@ -59,7 +59,7 @@ export async function unpackDatabase(path: string, opening: FileOpening): Promis
   if (store) {
     return unpackStore(path, store, opening);
   }
-  const unpack = chooseUnpacker(await readFormat(path));
+  const unpack = chooseUnpacker(await readPackedFormat(path));
   if (!unpack) {
     return undefined;
   }

@@ -12,11 +12,11 @@ import {
   type BackupStore,
   type ChainPart,
   chooseParts,
-  classifyFailure,
+  classifyPartFailure,
 } from '#core/snapshot/backupParts';
 import { type FullBackup, type OpenedParts, openIncrements } from '#core/snapshot/openIncrements';
 import { describeSnapshot } from '#core/snapshot/openSnapshot';
-import { isCompressed, readFormat } from '#core/snapshot/unpacking';
+import { isCompressed, readPackedFormat } from '#core/snapshot/unpacking';
 import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { type UnpackedSnapshot, unpackedAt, unpackSnapshot } from './unpackSnapshot';
@@ -84,7 +84,7 @@ async function openParts(given: BackupStore, opening: FileOpening): Promise<Open
     try {
       return { full: full && (await openFullBackup(full, opening)), increments, leftOut };
     } catch (error) {
-      const reason = classifyFailure(error);
+      const reason = classifyPartFailure(error);
       const rest = store.parts.slice(0, store.parts.indexOf(store.end) + 1).filter(part => part !== full);
       const end = rest.at(-1);
       if (!full || !reason || !end || !rest.some(({ isFull }) => isFull) || leftOut.length + 1 >= maxFullBackups) {
@@ -99,7 +99,7 @@ async function openParts(given: BackupStore, opening: FileOpening): Promise<Open
 async function openFullBackup({ path }: BackupPart, opening: FileOpening): Promise<FullBackup> {
   const { unpackingDirectory, signal, confirmSize } = opening;
   const onProgress = stepProgress(opening, l10n.t('Unpacking…'), 0, unpackingShare);
-  const copy = isCompressed((await readFormat(path)).format)
+  const copy = isCompressed((await readPackedFormat(path)).format)
     ? await unpackSnapshot(path, unpackingDirectory, { signal, onProgress, confirmSize })
     : undefined;
   const database = copy?.path ?? path;

@@ -5,17 +5,17 @@ import type { SurvivingFiles } from '#capabilities/source';
 import { presentItems } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
 import {
+  type BackupMoment,
   chooseParts,
   endStoreAt,
   findBackupStore,
-  listParts,
-  type Moment,
+  listBackupParts,
   parseBackupPart,
 } from '#core/snapshot/backupParts';
 import { findMemberFiles } from '#core/snapshot/findDatabase';
-import { listLeftOut } from '#core/snapshot/rebuildAccount';
+import { listLeftOutParts } from '#core/snapshot/rebuildAccount';
 import type { RebuildSource } from '#core/snapshot/rebuildSnapshot';
-import { readFormat } from '#core/snapshot/unpacking';
+import { readPackedFormat } from '#core/snapshot/unpacking';
 import { openFileSource } from '../openFileSource';
 import type { FileOpening } from './fileOpening';
 import { unpackDatabase, withPath } from './openFile';
@@ -36,7 +36,7 @@ export async function withSurvivingFiles<T>(
 ): Promise<T> {
   const opening = { signal, unpackingDirectory: await temporaryParent() };
   const unpacked: UnpackedSnapshot[] = [];
-  const open = async (moment?: Moment): Promise<SurvivingFiles> => {
+  const open = async (moment?: BackupMoment): Promise<SurvivingFiles> => {
     const sources: (RebuildSource & { readonly backup: string | undefined })[] = [];
     for (const name of omitEarlierParts([...new Set(paths)])) {
       const store = moment && (await findBackupStore(name));
@@ -69,17 +69,17 @@ export async function withSurvivingFiles<T>(
 }
 
 /** Returns false if a moment requires different parts of a store. Otherwise, the later parts show what is discarded. */
-async function covers({ name, chain }: RebuildSource, moment: Moment): Promise<boolean> {
+async function covers({ name, chain }: RebuildSource, moment: BackupMoment): Promise<boolean> {
   const store = chain && (await findBackupStore(name));
   if (!store) {
     return true;
   }
-  return listLeftOut(chain).length === 0 && chooseParts(store).includes(endStoreAt(store, moment).end);
+  return listLeftOutParts(chain).length === 0 && chooseParts(store).includes(endStoreAt(store, moment).end);
 }
 
 /** An incremental backup stands for all parts before it, so those of one folder are one source. */
 function omitEarlierParts(paths: readonly string[]): readonly string[] {
-  const parts = listParts(paths);
+  const parts = listBackupParts(paths);
   const isBeforeOther = (path: string) => {
     const own = parts.filter(part => dirname(part.path) === dirname(path));
     return parseBackupPart(path) !== undefined && own.some(({ isFull }) => !isFull) && own.at(-1)?.path !== path;
@@ -111,7 +111,7 @@ async function sourcesIn(
     const copy = database === undefined ? undefined : keep(await unpackDatabase(database, opening));
     return [{ log, database: copy?.path ?? database, kine: copy?.kine }];
   }
-  const { content } = await readFormat(path);
+  const { content } = await readPackedFormat(path);
   if (content === 'tar' || content === 'zip') {
     const folder = keep(await unpackLog(path, opening.unpackingDirectory, { signal: opening.signal })).path;
     const snapshots = (await snapshotsIn(folder)) ?? [];

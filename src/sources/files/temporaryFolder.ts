@@ -2,7 +2,7 @@ import { lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { makeOwnFolder, removeLeftFolders, removeOwnFolder } from '#core/base/ownFolders';
-import { removeLeftFiles } from '#core/base/partialFiles';
+import { removeLeftPartialFiles } from '#core/base/partialFiles';
 import { removeAtExit } from '#core/base/regularFile';
 import { sharedFolder } from '#core/base/workNotes';
 
@@ -54,7 +54,7 @@ export async function temporaryParent(): Promise<string> {
  */
 export async function removeLeftovers(...parents: readonly string[]): Promise<readonly string[]> {
   const temporary = await temporaryParent();
-  const unwritten = (await removeLeftFiles()).filter(path => !path.startsWith(`${temporary}${sep}`));
+  const unwritten = (await removeLeftPartialFiles()).filter(path => !path.startsWith(`${temporary}${sep}`));
   for (const parent of [...parents, temporary]) {
     await removeLeftFolders(parent);
   }

@@ -6,7 +6,7 @@ import { makeOwnFolder } from '#core/base/ownFolders';
 import { createPrivateFile, fileVersion, fullPath, openRegularFile, statRegularFile } from '#core/base/regularFile';
 import { type JobOptions, runInThread } from '#core/snapshot/runJob';
 import type { KineOrigin } from '#core/snapshot/snapshotDescription';
-import { requireSpace, unpackError } from '#core/snapshot/unpacking';
+import { requireSpaceToUnpack, unpackError } from '#core/snapshot/unpacking';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
 /**
@@ -66,7 +66,7 @@ async function copyDatabase(
     const found = await Promise.all(endings.map(ending => statRegularFile(`${path}${ending}`).catch(() => undefined)));
     const bytes = found.reduce((sum, each) => sum + (each?.size ?? 0), 0);
     // The snapshot is at most as large again.
-    await requireSpace(folder, 2 * bytes);
+    await requireSpaceToUnpack(folder, 2 * bytes);
     for (const ending of endings.filter((_, at) => found[at])) {
       await rm(`${copy}${ending}`, { force: true });
       const target = await createPrivateFile(`${copy}${ending}`);

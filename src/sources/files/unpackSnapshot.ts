@@ -12,8 +12,8 @@ import { digestBytes } from '#core/snapshot/snapshotDigest';
 import {
   decompress,
   maxUnpackedBytes,
-  readFormat,
-  requireSpace,
+  readPackedFormat,
+  requireSpaceToUnpack,
   tooLargeToUnpackError,
   unpackError,
 } from '#core/snapshot/unpacking';
@@ -110,7 +110,7 @@ export async function unpackSnapshot(
  */
 async function unpackInto(target: FileHandle, path: string, directory: string, options: UnpackOptions): Promise<void> {
   const { signal, onProgress, maxBytes = maxUnpackedBytes } = options;
-  const { format: found } = await readFormat(path);
+  const { format: found } = await readPackedFormat(path);
   const format = found === 'zstd' || found === 'lzw' ? found : 'gzip';
   const { handle, size } = await openForReading(path);
   const packed = handle.createReadStream();
@@ -124,7 +124,7 @@ async function unpackInto(target: FileHandle, path: string, directory: string, o
     if (written >= checkSpaceAt) {
       checkSpaceAt += spaceCheckInterval;
       // The unpacked data is at least as large as the packed file.
-      await requireSpace(directory, Math.max(size - written, spaceCheckInterval));
+      await requireSpaceToUnpack(directory, Math.max(size - written, spaceCheckInterval));
     }
     await target.appendFile(chunk);
     written += chunk.length;
@@ -167,7 +167,7 @@ async function confirmSize(
   if (unpacked > maxBytes) {
     throw tooLargeToUnpackError(maxBytes);
   }
-  const free = await requireSpace(directory, unpacked);
+  const free = await requireSpaceToUnpack(directory, unpacked);
   if (confirm && !(await confirm({ unpacked, free }))) {
     throw new EtcdscopeError('cancelled');
   }

@@ -2,7 +2,7 @@
 
 import { throwIfAborted } from '#core/base/errors';
 import { singleQuoted } from '#core/base/shellQuoting';
-import { lockFile, lockSeconds, nodeFolder } from '#core/nodes/nodePaths';
+import { nodeFolder, nodeLockFile, nodeLockSeconds } from '#core/nodes/nodePaths';
 import type { NodeShell, ScriptResult } from '#core/nodes/nodeShell';
 import { createMark, type HostShell } from '../tunnels/hostShell';
 import { openRootShell, rootError } from '../tunnels/rootShell';
@@ -34,7 +34,7 @@ const maxScriptMilliseconds = 30 * 60 * 1000;
  * @param publicMark Only for the replies before the first script.
  */
 function writeServer(publicMark: string, locks: boolean): string {
-  const lock = `mkdir -p -m 700 ${nodeFolder} && exec 9>>${lockFile} && flock -w ${lockSeconds} 9`;
+  const lock = `mkdir -p -m 700 ${nodeFolder} && exec 9>>${nodeLockFile} && flock -w ${nodeLockSeconds} 9`;
   return String.raw`
 cd /; umask 022; export LC_ALL=C PATH="$PATH:/usr/local/bin:/usr/sbin:/sbin"; unset $(env | grep -oE '^ETCDCTL_\w+') none
 ${locks ? `${lock} || { echo ${publicMark} locked; exit; }` : ''}

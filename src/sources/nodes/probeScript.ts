@@ -5,9 +5,9 @@
  */
 
 import { allDistributions, collectFromDistributions } from '#core/nodes/distributions';
-import { lockFile } from '#core/nodes/nodePaths';
+import { nodeLockFile } from '#core/nodes/nodePaths';
 import { defineFindOwner, defineIsTrusted } from '#core/nodes/ownership';
-import { journalFile } from '#core/repair/earlierRepair';
+import { repairJournalFile } from '#core/repair/earlierRepair';
 import { settingsFilter } from './settingsFilter';
 
 /** `outline` reads no file and uses no sudo. `profile` has all that a `NodeProfile` requires. */
@@ -116,9 +116,9 @@ done
 foreign() { while read -r file; do [ -z "$file" ] || [ -z "$(find_owner "$file")" ] || part "$1" "${'$'}{file#"$root"}"; done; }
 printf '%s\n' "$manifests" "$parked" "$named" | foreign foreignSettings
 run systemctl show etcd -p FragmentPath,DropInPaths --value | grep -o '/[^ ]*' | foreign foreignUnit
-echo "$root${journalFile}" | foreign foreignJournal
-[ ! -f "$root${journalFile}" ] || { part journal "$(stat -c %Y "$root${journalFile}")"; head -c ${maxJournalBytes} "$root${journalFile}"; }
-[ ! -r "$root${lockFile}" ] || flock -n 0 <"$root${lockFile}" || part locked
+echo "$root${repairJournalFile}" | foreign foreignJournal
+[ ! -f "$root${repairJournalFile}" ] || { part journal "$(stat -c %Y "$root${repairJournalFile}")"; head -c ${maxJournalBytes} "$root${repairJournalFile}"; }
+[ ! -r "$root${nodeLockFile}" ] || flock -n 0 <"$root${nodeLockFile}" || part locked
 `;
 
 /**

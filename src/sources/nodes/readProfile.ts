@@ -2,11 +2,11 @@
 
 import { isSignedBy, readCertificates } from '#core/diagnosis/certificateFile';
 import { second } from '#core/diagnosis/evidence';
-import { flagsIn, isLiteral, readSettings } from '#core/diagnosis/settingsFile';
-import { findHostPath, readManifest } from '#core/diagnosis/staticPodManifest';
+import { flagsIn, isLiteralSetting, readSettings } from '#core/diagnosis/settingsFile';
+import { findStaticPodHostPath, readManifest } from '#core/diagnosis/staticPodManifest';
 import type { DistributionLayout } from '#core/nodes/distributionLayout';
 import { usualDataDirectory } from '#core/nodes/nodePaths';
-import type { Flags, Launcher, NodeCertificate, NodeDatabase, NodeProfile } from '#core/nodes/nodeProfile';
+import type { NodeCertificate, NodeDatabase, NodeFlags, NodeLauncher, NodeProfile } from '#core/nodes/nodeProfile';
 import type { ClientFiles } from '#core/nodes/nodeSetup';
 import { etcdOfApiServer, findDistributions } from '../tunnels/nodeFinder';
 import type { ProbeOutput, ProbePart } from './runProbe';
@@ -26,7 +26,7 @@ export function readProfile(output: ProbeOutput): ProbedNode {
   const distribution = known?.id ?? (launcher?.kind === 'unit' ? 'systemd' : undefined);
   const pod = launcher?.path === undefined ? {} : readManifest('', settings[0]?.text ?? '');
   const configured = flags.get('data-dir')?.replace(/\/+$/, '') ?? known?.dataDirectory ?? usualDataDirectory;
-  const dataDirectory = findHostPath(pod, configured) ?? configured;
+  const dataDirectory = findStaticPodHostPath(pod, configured) ?? configured;
   const aboutData = output.all('ls', 'df').filter(({ path }) => path.replace(/\/+$/, '') === dataDirectory);
   const freeKibibytes = /(\d+) +\d+% /.exec(aboutData.at(-1)?.text ?? '')?.[1];
 
@@ -88,7 +88,7 @@ function isOfApiServer({ text }: ProbePart): boolean {
 function findLauncher(
   output: ProbeOutput,
   known: DistributionLayout | undefined,
-): { launcher: Launcher | undefined; settings: readonly ProbePart[] } {
+): { launcher: NodeLauncher | undefined; settings: readonly ProbePart[] } {
   const under = (service: string | undefined) => ({ service, state: readServiceState(output, service) });
   const manifests = output.all('manifest').filter(part => !isOfApiServer(part));
   const manifest = manifests.find(({ path }) => path.endsWith('/etcd.yaml')) ?? manifests[0];
@@ -124,16 +124,16 @@ function numberLines(text: string): ReadonlyMap<number, string> {
   return new Map(text.split('\n').map((line, index) => [index + 1, line]));
 }
 
-function readFlags(parts: readonly ProbePart[]): Flags {
+function readFlags(parts: readonly ProbePart[]): NodeFlags {
   // Of two values in one file, the later one counts.
   const settings = parts
     .toReversed()
     .flatMap(({ path, text }) => readSettings(path, numberLines(text))[0]?.settings ?? []);
-  return new Map(settings.filter(({ value }) => isLiteral(value)).map(({ name, value }) => [name, value]));
+  return new Map(settings.filter(({ value }) => isLiteralSetting(value)).map(({ name, value }) => [name, value]));
 }
 
 /** Returns which of the probe's processes can be the member. The others belong to applications. */
-function listProcessKinds(launcher: Launcher | undefined): readonly string[] {
+function listProcessKinds(launcher: NodeLauncher | undefined): readonly string[] {
   if (!launcher) {
     return ['process', 'podProcess', 'guestProcess'];
   }
@@ -142,11 +142,11 @@ function listProcessKinds(launcher: Launcher | undefined): readonly string[] {
 
 function findProcess(
   output: ProbeOutput,
-  launcher: Launcher | undefined,
-  flags: Flags,
+  launcher: NodeLauncher | undefined,
+  flags: NodeFlags,
 ): Pick<NodeProfile, 'isRunning' | 'processFlags' | 'isSuspended' | 'lastExit'> {
   const parts = output.all(...listProcessKinds(launcher));
-  const processes = parts.map(({ text }) => new Map(flagsIn(text).filter(([, value]) => isLiteral(value))));
+  const processes = parts.map(({ text }) => new Map(flagsIn(text).filter(([, value]) => isLiteralSetting(value))));
   const processFlags = processes.find(each => each.get('data-dir') === flags.get('data-dir')) ?? processes[0];
   const isSeen = processFlags !== undefined || output.has('listening');
   const [, reason, time = ''] = /^(\w{1,40}) (\S+)/.exec(output.lines('lastExit')[0] ?? '') ?? [];
@@ -179,7 +179,7 @@ function readJournal(output: ProbeOutput): NodeProfile['journal'] {
 
 function findForeignFile(
   output: ProbeOutput,
-  launcher: Launcher | undefined,
+  launcher: NodeLauncher | undefined,
   settings: readonly ProbePart[],
 ): string | undefined {
   const foreign = [
@@ -198,7 +198,7 @@ function readDatabases(output: ProbeOutput): readonly NodeDatabase[] {
 }
 
 /** The certificates of a distribution name the loopback address. Others are only sure to name the advertised one. */
-function chooseEndpoint(flags: Flags, known: DistributionLayout | undefined): string {
+function chooseEndpoint(flags: NodeFlags, known: DistributionLayout | undefined): string {
   const urlsIn = (name: string) =>
     (flags.get(name) ?? '').split(',').filter(url => /^https?:\/\/[\w.:[\]-]+:\d+$/.test(url));
   const listening = urlsIn('listen-client-urls').map(url => url.replace('//0.0.0.0:', '//127.0.0.1:'));
@@ -230,7 +230,7 @@ function certificateChecker(output: ProbeOutput): CertificateCheck {
 /** @param clients That of the distribution, and that of the API server. */
 function checkCertificates(
   check: CertificateCheck,
-  flags: Flags,
+  flags: NodeFlags,
   clients: readonly (ClientFiles | undefined)[],
   apiServerManifest: string,
 ): readonly NodeCertificate[] {

@@ -1,6 +1,5 @@
 import { hasCode } from '#core/base/errors';
-import { type KeyRange, nextKey, prefixEnd } from '#core/base/keyRange';
-import { reachesRangeEnd } from '#core/keyspace/spans';
+import { type KeyRange, nextKey, prefixEnd, reachesRangeEnd } from '#core/base/keyRange';
 import type { KeyChange } from '../shared/writes/keyChanges';
 import type { ConnectionTree } from './connectionTree';
 import { exists, type ParentNode, type PrefixNode, rowOfKey } from './treeNode';

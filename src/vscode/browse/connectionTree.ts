@@ -10,10 +10,9 @@
 import { emptyBytes, startsWithBytes } from '#core/base/bytes';
 import type { Disposable } from '#core/base/disposable';
 import { throwIfAborted } from '#core/base/errors';
-import { type KeyRange, prefixRange } from '#core/base/keyRange';
+import { isInRange, type KeyRange, prefixRange } from '#core/base/keyRange';
 import { type KeyspaceReader, maxRangesTogether, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import type { LevelChild, LevelCursor } from '#core/keyspace/levelChild';
-import { isInRange } from '#core/keyspace/spans';
 import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { PageSource } from './levelPages';
 import { extendLevel, listAdjacentPage, listPage, rowsOfChildren, startAround, withDeletedRows } from './levelPages';

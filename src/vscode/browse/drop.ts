@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { concatBytes, emptyBytes, equalBytes } from '#core/base/bytes';
-import { commonDirectory, type Delimiters, delimitersFrom, parentOf } from '#core/keyspace/delimiters';
+import { commonDirectory, type Delimiters, delimitersFrom, parentByDelimiter } from '#core/keyspace/delimiters';
 import { commands } from '#manifest/commands';
 import { shortened } from '#report/messageText';
 import { offerCommands, showInformationMessage } from '../shared/dialogs/dialogs';
@@ -47,7 +47,7 @@ function offerCopy({ connections }: Services, rows: readonly TreeNode[], onto: T
     return;
   }
   const delimiters = delimitersFrom(delimiterOf(from));
-  const parents = copied.map(row => parentOf(keyOf(row) ?? emptyBytes, delimiters));
+  const parents = copied.map(row => parentByDelimiter(keyOf(row) ?? emptyBytes, delimiters));
   const target: CopyTarget = {
     rows: copied,
     to: to.id,
@@ -61,7 +61,7 @@ function offerCopy({ connections }: Services, rows: readonly TreeNode[], onto: T
 /** Returns the directory of a row, or that in which a key is. */
 function directoryOf(row: TreeNode, delimiters: Delimiters): Uint8Array {
   const name = keyOf(row) ?? emptyBytes;
-  return row.kind === 'key' ? parentOf(name, delimiters) : name;
+  return row.kind === 'key' ? parentByDelimiter(name, delimiters) : name;
 }
 
 async function moveInto({ connections }: Services, dragged: TreeNode, onto: TreeNode | undefined): Promise<void> {
@@ -71,7 +71,7 @@ async function moveInto({ connections }: Services, dragged: TreeNode, onto: Tree
     return;
   }
   const delimiters = delimitersFrom(delimiterOf(configuration));
-  const renamed = concatBytes(directoryOf(onto, delimiters), name.subarray(parentOf(name, delimiters).length));
+  const renamed = concatBytes(directoryOf(onto, delimiters), name.subarray(parentByDelimiter(name, delimiters).length));
   if (!equalBytes(renamed, name)) {
     await vscode.commands.executeCommand(commands.renameKey, dragged, renamed);
   }

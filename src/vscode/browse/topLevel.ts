@@ -1,7 +1,13 @@
 import { compareBytes, equalBytes, startsWithBytes } from '#core/base/bytes';
 import { nextKey, prefixRange } from '#core/base/keyRange';
 import type { CallOptions } from '#core/base/keyValue';
-import { type Delimiters, delimiterAtEnd, delimitersFrom, parentOf, withoutDelimiter } from '#core/keyspace/delimiters';
+import {
+  type Delimiters,
+  delimiterAtEnd,
+  delimitersFrom,
+  parentByDelimiter,
+  withoutDelimiter,
+} from '#core/keyspace/delimiters';
 import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import type { LevelChild, LevelCursor } from '#core/keyspace/levelChild';
@@ -65,7 +71,7 @@ function topsOf(parts: readonly Span[], delimiters: Delimiters): readonly Top[] 
 
 /** Returns a prefix up to and including its last delimiter. */
 function directoryOf(prefix: Uint8Array, delimiters: Delimiters): Uint8Array {
-  return delimiterAtEnd(prefix, delimiters) ? prefix : parentOf(prefix, delimiters);
+  return delimiterAtEnd(prefix, delimiters) ? prefix : parentByDelimiter(prefix, delimiters);
 }
 
 async function readTops(

@@ -1,6 +1,6 @@
 import type { HealthOutcome } from '#capabilities/health/index';
 import type { CheckStatus } from '#core/health/checkResult';
-import { alwaysThreatensService, isAboutExposure } from '#core/health/checkTraits';
+import { alwaysThreatensService, isCheckAboutExposure } from '#core/health/checkTraits';
 import type { CheckId } from '#core/health/healthReport';
 
 type Statuses = ReadonlyMap<CheckId, CheckStatus>;
@@ -36,7 +36,7 @@ export class KnownProblems {
       const former = before?.statuses.get(id) ?? 'ok';
       if (!before?.hasReport) {
         // Findings about exposure have usually been there for long, and wait for whoever opens the report.
-        return status === 'critical' && former !== 'critical' && !isAboutExposure(id);
+        return status === 'critical' && former !== 'critical' && !isCheckAboutExposure(id);
       }
       // A warning does not matter if the verdict was already as bad, unless the cluster may be about to fail.
       const matters = ranks[status] > worst || status === 'critical' || alwaysThreatensService(id);

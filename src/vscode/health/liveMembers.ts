@@ -1,8 +1,8 @@
 import type { ClusterKnowledge } from '#capabilities/health/index';
 import type { Disposable } from '#core/base/disposable';
 import { hasCode } from '#core/base/errors';
+import { judgeClusterCondition } from '#core/health/clusterCondition';
 import { collectMembers } from '#core/health/collectMembers';
-import { judgeClusterCondition } from '#core/health/quorum';
 import { Poller } from '../shared/connections/poller';
 import type { Services } from '../shared/services';
 

@@ -9,7 +9,7 @@ import {
   type Wording,
 } from '#capabilities/health/index';
 import { presentItems } from '#core/base/collections';
-import { isAboutExposure } from '#core/health/checkTraits';
+import { isCheckAboutExposure } from '#core/health/checkTraits';
 import type { CheckId } from '#core/health/healthReport';
 import { defaultThresholds } from '#core/health/thresholds';
 import { commands } from '#manifest/commands';
@@ -78,7 +78,7 @@ async function notify(outcome: HealthOutcome, problems: ReadonlySet<CheckId>, wo
   const { id: connectionId, name } = outcome.configuration;
   const all = outcome.kind === 'examined' ? checkViews(outcome, wording) : [];
   const views = all.filter(({ id, includes = id }) => problems.has(id) || problems.has(includes));
-  const grave = views.filter(({ id }) => !isAboutExposure(id));
+  const grave = views.filter(({ id }) => !isCheckAboutExposure(id));
   const isCritical = outcome.kind === 'unreached' || grave.some(({ status }) => status === 'critical');
   const reason = outcome.kind === 'examined' ? verdictReason(views) : problemText(outcome.error, wording).sentence;
   const verdict = isCritical ? 'critical' : 'warning';

@@ -14,8 +14,8 @@ import {
 import { type Host, runCapability } from '#capabilities/runCapability';
 import { DisposableOwner } from '#core/base/disposable';
 import { hasCode } from '#core/base/errors';
+import { isInRange } from '#core/base/keyRange';
 import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
-import { isInRange } from '#core/keyspace/spans';
 import { commands } from '#manifest/commands';
 import { about } from '#report/buttons';
 import { errorSentence } from '#report/errors/errorSentences';

@@ -9,7 +9,7 @@ import {
   type InterruptedChange,
   interruptedChanges,
   type JournaledChange,
-  writtenKeys,
+  writtenKeysOfJournal,
 } from '#core/writes/changeJournal';
 import { firstTexts, keysText, shortened, textLanguage } from '#report/messageText';
 import { dateTimeText } from '#report/timeText';
@@ -75,7 +75,7 @@ async function offer(
 }
 
 async function keyLines(store: EtcdReader, change: InterruptedChange): Promise<readonly string[]> {
-  const { written, isComplete } = await writtenKeys(store, change);
+  const { written, isComplete } = await writtenKeysOfJournal(store, change);
   const names = new Set(written.map(hexFromBytes));
   const others = (change.keys ?? []).map(({ key }) => key).filter(key => !names.has(hexFromBytes(key)));
   const list = (keys: readonly Uint8Array[]) => firstTexts(keys, maxListed, keyText);

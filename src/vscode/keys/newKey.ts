@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText, emptyBytes, textFromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
-import { delimitersFrom, parentOf } from '#core/keyspace/delimiters';
+import { delimitersFrom, parentByDelimiter } from '#core/keyspace/delimiters';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { decodeValue } from '#core/kubernetes/decodeValue';
@@ -50,7 +50,7 @@ export async function newKey(services: Services, target: unknown, options?: unkn
       lookUp(
         await connections.reader(connectionId),
         key,
-        parentOf(key, delimitersFrom(delimiterOf(connection.configuration))),
+        parentByDelimiter(key, delimitersFrom(delimiterOf(connection.configuration))),
       ),
     ),
   });

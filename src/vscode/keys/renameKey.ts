@@ -8,7 +8,7 @@ import { mayBeProduction } from '#capabilities/protection';
 import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
-import { delimiterAtEnd, delimitersFrom, parentOf, withDelimiterLike } from '#core/keyspace/delimiters';
+import { delimiterAtEnd, delimitersFrom, parentByDelimiter, withDelimiterLike } from '#core/keyspace/delimiters';
 import { keyText } from '#core/keyspace/keyText';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { MoveRequest } from '#core/writes/changeJournal';
@@ -142,7 +142,7 @@ async function askName(
   const ending = isPrefix ? delimiterAtEnd(from, delimiters) : undefined;
   const complete = (name: Uint8Array) => (isPrefix ? withDelimiterLike(name, from, delimiters) : name);
   const value = keyText(from);
-  const start = keyText(parentOf(from, delimiters)).length;
+  const start = keyText(parentByDelimiter(from, delimiters)).length;
   const end = value.length - (ending ? keyText(ending).length : 0);
   const name = shortened(connection.configuration.name);
   const text = await showInputBox({

@@ -1,7 +1,7 @@
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { etcdUpgradeCapability } from '#capabilities/maintenance/index';
-import { withPurpose } from '#core/base/regularFile';
+import { withFilePurpose } from '#core/base/regularFile';
 import { readTextFile } from '#core/base/textFile';
 import { collectMembers } from '#core/health/collectMembers';
 import type { ClusterFacts } from '#core/health/healthFacts';
@@ -80,7 +80,7 @@ async function chosenFiles(): Promise<readonly MemberConfiguration[]> {
   return Promise.all(
     files.map(async ({ fsPath }) => ({
       source: basename(fsPath),
-      text: (await withPurpose('etcdConfiguration', readTextFile(fsPath, maxFile))).toString(),
+      text: (await withFilePurpose('etcdConfiguration', readTextFile(fsPath, maxFile))).toString(),
     })),
   );
 }

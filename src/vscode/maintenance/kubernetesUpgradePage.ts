@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { kubernetesUpgradeCapability, nodeRelease } from '#capabilities/maintenance/index';
 import { findRegistries } from '#core/health/findRegistries';
-import { knownReleases, minorRelease } from '#core/inspection/kubernetesReleases';
+import { kubernetesReleases, minorRelease } from '#core/inspection/kubernetesReleases';
 import { shortened } from '#report/messageText';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 import { capabilityPage } from '../shared/panels/capabilityPage';
@@ -29,8 +29,8 @@ export function kubernetesUpgradePage(services: Services) {
 async function chooseRelease(title: string, current: string | undefined): Promise<string | undefined> {
   const next = current === undefined ? undefined : `1.${Number(current.split('.')[1]) + 1}`;
   // Objects in versions that are too new for an older release are not in the table.
-  const possible = knownReleases.filter(release => minorRelease(release) >= minorRelease(current ?? '1.0'));
-  const items = (possible.length > 0 ? possible : knownReleases.slice(0, 1)).map(label => ({
+  const possible = kubernetesReleases.filter(release => minorRelease(release) >= minorRelease(current ?? '1.0'));
+  const items = (possible.length > 0 ? possible : kubernetesReleases.slice(0, 1)).map(label => ({
     label,
     ...(label === next && { description: l10n.t('follows the release of the nodes') }),
     ...(label === current && { description: l10n.t('the release of the nodes') }),

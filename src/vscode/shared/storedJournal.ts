@@ -5,7 +5,7 @@ import { conditionSentences } from '#capabilities/history/shared/journalSentence
 import { presentItems } from '#core/base/collections';
 import { DisposableOwner } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
-import type { ClusterCondition } from '#core/health/quorum';
+import type { ClusterCondition } from '#core/health/clusterCondition';
 import { errorSummary } from '#report/errors/errorSentences';
 import type { Connection, Connections } from './connections/connection';
 import { wasAddressEdited } from './connections/connection';

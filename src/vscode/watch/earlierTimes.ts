@@ -1,5 +1,5 @@
 import { shortTimeSpan } from '#capabilities/timeSpanTexts';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { textLanguage } from '#report/messageText';
 
 /** The maximum number of revisions whose times are kept. A screen shows fewer than a hundred. */
@@ -16,7 +16,7 @@ export class EarlierTimes {
 
   /** @param found Called when a time has become known. */
   constructor(
-    private readonly timeOf: (revision: bigint) => Promise<TimeSpan | undefined>,
+    private readonly timeOf: (revision: bigint) => Promise<RevisionTimeSpan | undefined>,
     private readonly found: () => void,
   ) {}
 
@@ -59,7 +59,7 @@ export class EarlierTimes {
 /** One day in milliseconds. For older times, `shortTimeSpan` includes a full date, which does not fit in the column. */
 const day = 86_400_000;
 
-function estimateText(span: TimeSpan): string {
+function estimateText(span: RevisionTimeSpan): string {
   if (Date.now() - span.from < day) {
     return shortTimeSpan(span);
   }

@@ -5,7 +5,7 @@ import type { KeyRange } from '#core/base/keyRange';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { HistoryMark } from '#core/etcd/historyMark';
 import type { WatchUpdate } from '#core/etcd/watchKeys';
-import { minCostlyRevisions } from '#core/keyspace/writeHistory';
+import { minCostlyRevisions } from '#core/keyspace/replayLimits';
 import type { Mark } from './listEntry';
 import type { WatchModel } from './watchModel';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeLeftFiles } from '#core/base/partialFiles';
+import { removeLeftPartialFiles } from '#core/base/partialFiles';
 import { startWork } from '#test/support/startWork';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { cleanUp } from '#vscode/shared/earlierWindows';
@@ -33,6 +33,6 @@ describe('an export that was interrupted with its window', function () {
       `Writing '${file}' was interrupted when its window ended. Nothing was saved: any file with this name is an older one.`,
     );
     assert.deepEqual(await readdir(folder), []);
-    assert.deepEqual(await removeLeftFiles(), [], 'the next window has nothing to report');
+    assert.deepEqual(await removeLeftPartialFiles(), [], 'the next window has nothing to report');
   });
 });

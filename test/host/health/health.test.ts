@@ -4,7 +4,7 @@ import { healthReport } from '#capabilities/health/checks/healthReportView';
 import { bytesFromText } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { knownFact } from '#core/health/healthFacts';
+import { knownFact } from '#core/health/fact';
 import { commands } from '#manifest/commands';
 import { extensionId, panels } from '#manifest/ids';
 import type { ReportView } from '#report/reportView';

@@ -10,7 +10,7 @@ import { presentItems } from '#core/base/collections';
 import { hasCode } from '#core/base/errors';
 import { readDatabaseLayout } from '#core/snapshot/databaseLayout';
 import { openForReading, openSnapshot } from '#core/snapshot/openSnapshot';
-import { isCertain, keyClasses, type RebuildAccount } from '#core/snapshot/rebuildAccount';
+import { isRebuildCertain, keyClasses, type RebuildAccount } from '#core/snapshot/rebuildAccount';
 import { rebuildSnapshot } from '#core/snapshot/rebuildSnapshot';
 import {
   assertWorks,
@@ -85,7 +85,7 @@ function assertHonest(account: RebuildAccount, found: Keyspace, member: DeadMemb
     'The lost end is not named.',
   );
   const last = member.keysAt(member.revision);
-  if (isCertain(account)) {
+  if (isRebuildCertain(account)) {
     assert.deepEqual(found, last);
   }
   return [...last].filter(([key, state]) => state.split(' ')[4] === found.get(key)?.split(' ')[4]).length / last.size;
@@ -149,7 +149,7 @@ describe('damaged copies of a member @slow', function () {
     it(`have no key wrong or missing unless the account says so, and start: ${requests}, ${isPurged ? 'without' : 'with'} the first log file`, async () => {
       const member = await recordDeadMember(join(folder, `member${number}`), { requests, isPurged, seed: number + 1 });
       const intact = await rebuildSnapshot([filesOf(member.directory)], {});
-      assert.deepEqual([isCertain(intact), intact.keys.total], [true, member.keysAt(member.revision).size]);
+      assert.deepEqual([isRebuildCertain(intact), intact.keys.total], [true, member.keysAt(member.revision).size]);
       const shares: Record<string, number[]> = {};
       let certain = 0;
       let refused = 0;
@@ -175,7 +175,7 @@ describe('damaged copies of a member @slow', function () {
           const store = await openSnapshot(path);
           const found = await keysOf(store).finally(() => store.close());
           shares[backup].push(assertHonest(account, found, member));
-          certain += isCertain(account) ? 1 : 0;
+          certain += isRebuildCertain(account) ? 1 : 0;
           await assertWorks(path, account.revision, found);
         } catch (error) {
           if (!hasCode(error, 'snapshot.notRebuilt') || error.facts.reason !== 'nothingReadable' || backup !== 'none') {

@@ -7,7 +7,7 @@ import { type KmsEncrypt, sealAtRest } from '#core/encryption/encryptAtRest';
 import type { EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
 import { followKeyUse, type KeyUseReport } from '#core/encryption/keyUse';
 import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
-import { namesOfKey, nextRolloutFile } from '#core/encryption/rolloutStage';
+import { namesOfRolloutKey, nextRolloutFile } from '#core/encryption/rolloutStage';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
@@ -30,7 +30,7 @@ class Follower {
   constructor(store: EtcdStore, configuration: EncryptionConfiguration, keyName: string) {
     this.running = followKeyUse(store, {
       configuration,
-      newKeys: namesOfKey(configuration, keyName),
+      newKeys: namesOfRolloutKey(configuration, keyName),
       prefixes: [bytesFromText('/registry/secrets/')],
       checkSecretName: 'check-',
       signal: this.controller.signal,

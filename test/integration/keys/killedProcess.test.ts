@@ -3,11 +3,16 @@ import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/p
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '#core/base/bytes';
 import { removeLeftFolders } from '#core/base/ownFolders';
-import { removeLeftFiles } from '#core/base/partialFiles';
+import { removeLeftPartialFiles } from '#core/base/partialFiles';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { countKeys } from '#core/keyspace/countKeys';
-import { type InterruptedChange, interruptedChanges, runWithJournal, writtenKeys } from '#core/writes/changeJournal';
+import {
+  type InterruptedChange,
+  interruptedChanges,
+  runWithJournal,
+  writtenKeysOfJournal,
+} from '#core/writes/changeJournal';
 import { moveKeys } from '#core/writes/moveKeys';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
@@ -72,10 +77,10 @@ describe('what a killed process has left', function () {
       await writeFile(join(home, 'target', `${name}.1.part`), 'of a different program');
       const during = await target();
       assert.ok(during.length > 1, String(during));
-      assert.deepEqual(await removeLeftFiles(notes('partial')), []);
+      assert.deepEqual(await removeLeftPartialFiles(notes('partial')), []);
       assert.deepEqual(await target(), during);
       await kill();
-      assert.deepEqual(await removeLeftFiles(notes('partial')), [join(home, 'target', name)]);
+      assert.deepEqual(await removeLeftPartialFiles(notes('partial')), [join(home, 'target', name)]);
       assert.deepEqual(await target(), [`${name}.1.part`]);
       assert.deepEqual(await readdir(notes('partial')), []);
     });
@@ -91,7 +96,7 @@ describe('what a killed process has left', function () {
       await kill();
       const [partial = ''] = await target();
       await end(join(home, 'target', partial));
-      assert.deepEqual(await removeLeftFiles(notes('partial')), expected);
+      assert.deepEqual(await removeLeftPartialFiles(notes('partial')), expected);
     }
   });
 
@@ -153,7 +158,7 @@ describe('what a killed process has left', function () {
     assert.ok(change?.move);
     const moved = await countKeys(store, bytesFromText('new/'));
     assert.ok(moved > 0 && moved < 300, String(moved));
-    const { written, isComplete } = await writtenKeys(store, change);
+    const { written, isComplete } = await writtenKeysOfJournal(store, change);
     assert.deepEqual([written.length, isComplete], [moved, true]);
     assert.deepEqual(await interrupted(), [], 'only one window reports it');
     assert.equal((await moveKeys(store, change.move)).moved, 300 - moved);
@@ -166,7 +171,7 @@ describe('what a killed process has left', function () {
     assert.ok(!(await noteText()).includes(Buffer.from('a Secret').toString('base64')));
     const [change] = await interrupted();
     assert.ok(change);
-    const { written } = await writtenKeys(store, change);
+    const { written } = await writtenKeysOfJournal(store, change);
     assert.equal(change.count, 300);
     assert.ok(written.length > 0 && written.length < 300, String(written.length));
     assert.equal(written.length, await countKeys(store, bytesFromText('import/')));

@@ -10,7 +10,7 @@ import type { MoveRequest } from '#core/writes/changeJournal';
 import { planChanges } from '#core/writes/changePlan';
 import { FormerStates } from '#core/writes/formerStates';
 import { moveConflicts } from '#core/writes/moveConflicts';
-import { isRepeatable, moveKeys, undoMove } from '#core/writes/moveKeys';
+import { isMoveRepeatable, moveKeys, undoMove } from '#core/writes/moveKeys';
 import { undoChanges } from '#core/writes/undo';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { seededRandom } from '#test/support/seededRandom';
@@ -196,7 +196,7 @@ describe('moving keys', function () {
       await fill([`${from}x`, `${from}${from.slice(to.length)}y`]);
       const request = prefixMove(from, to);
       await moveKeys(store, request);
-      assert.equal((await moveKeys(store, request)).moved === 0, isRepeatable(request), `${from} to ${to}`);
+      assert.equal((await moveKeys(store, request)).moved === 0, isMoveRepeatable(request), `${from} to ${to}`);
     }
   });
 

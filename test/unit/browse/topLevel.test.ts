@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import { type KeyRange, prefixRange } from '#core/base/keyRange';
 import { keyText } from '#core/keyspace/keyText';
-import { limitedReader, unitedSpans } from '#core/keyspace/limitedReader';
+import { limitedReader } from '#core/keyspace/limitedReader';
+import { unitedSpans } from '#core/keyspace/spans';
 import { MemoryReader } from '#test/support/memoryReader';
 import { listTopLevel } from '#vscode/browse/topLevel';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { healthSummary } from '#capabilities/health/checks/healthSummary';
 import { shellWord } from '#core/base/shellQuoting';
-import { knownFact } from '#core/health/healthFacts';
+import { knownFact } from '#core/health/fact';
 import type { HealthCheck } from '#core/health/healthReport';
 import { etcdctlCommand } from '#report/etcdctlCommand';
 import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from '#report/writers/markdownText';

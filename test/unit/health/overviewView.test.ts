@@ -4,7 +4,7 @@ import { type ClusterKnowledge, isHealthOvertaken, overviewView } from '#capabil
 import { encryptionTile, recountedAudit } from '#capabilities/health/overview/savedTiles';
 import { allClustersText, summaryOfCluster } from '#capabilities/health/shared/clusterSummary';
 import { resultsOf, type SavedCheck, withResult } from '#capabilities/health/shared/savedResults';
-import { knownFact } from '#core/health/healthFacts';
+import { knownFact } from '#core/health/fact';
 import { knowledge } from '#test/support/overviewKnowledge';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from './samples';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { stepSentence } from '#capabilities/maintenance/operations/stepTexts';
 import { Emitter } from '#core/base/emitter';
 import { EtcdscopeError } from '#core/base/errors';
-import type { ClusterCondition } from '#core/health/quorum';
+import type { ClusterCondition } from '#core/health/clusterCondition';
 import type { Connection } from '#vscode/shared/connections/connection';
 import { Journal } from '#vscode/shared/storedJournal';
 

@@ -3,20 +3,20 @@ import { isPartlyRestored } from '#core/repair/abandonRepair';
 import { converge } from '#core/repair/converge';
 import { isRepairUnfinished } from '#core/repair/earlierRepair';
 import {
-  type Decisions,
   followAdvice,
   hasOwnWrites,
   isAction,
-  isHealthy,
+  isObservedHealthy,
   type NextStep,
   planCourse,
   type RepairAction,
   type RepairCourse,
+  type RepairDecisions,
 } from '#core/repair/nextAction';
 import type { ObservedCluster } from '#core/repair/observedCluster';
 import { addUnseenMembers, planAction, planNewCluster } from '#core/repair/planRepair';
 import type { RepairRefusal } from '#core/repair/repairRefusal';
-import { beginRun, continueRun, selectRemainingSteps, selectSteps } from '#core/repair/runRepair';
+import { beginRepairRun, continueRepairRun, selectRemainingSteps, selectRepairSteps } from '#core/repair/runRepair';
 import { type Fault, faults, ModelCluster } from '#test/support/modelCluster';
 import { seededRandom } from '#test/support/seededRandom';
 
@@ -34,7 +34,7 @@ const maxRounds = 20;
 
 /** A person at a terminal, who confirms each plan and does what each refusal says. */
 class Operator {
-  private decisions: Decisions = { gone: [], replace: [] };
+  private decisions: RepairDecisions = { gone: [], replace: [] };
   private runs = 0;
   /** The commands that have changed something. */
   repairs = 0;
@@ -102,8 +102,8 @@ class Operator {
       this.model.alarms = this.model.alarms.filter(alarm => alarm !== 'NOSPACE');
     }
     const run = continues
-      ? continueRun(continues, selectRemainingSteps(continues, isHealthy(cluster)), noJournals)
-      : beginRun(plan, noJournals);
+      ? continueRepairRun(continues, selectRemainingSteps(continues, isObservedHealthy(cluster)), noJournals)
+      : beginRepairRun(plan, noJournals);
     const failure = await this.model.carryOut(run);
     if (failure?.error) {
       return 'interrupted';
@@ -159,7 +159,7 @@ class Operator {
     }
     if (this.afterInterruption === 'undo' && earlier.state === 'reversible') {
       assert.equal(
-        await model.carryOut(continueRun(earlier, selectSteps(earlier.plan, ['undo']), noJournals)),
+        await model.carryOut(continueRepairRun(earlier, selectRepairSteps(earlier.plan, ['undo']), noJournals)),
         undefined,
       );
     }
@@ -315,7 +315,7 @@ describe('a repair, from any state and with an interruption after each step', ()
     const cluster = model.observe();
     const [action = assert.fail()] = planCourse(cluster, { gone: [], replace: [] }).actions;
     model.named('m1').data = 'changed';
-    const failure = await model.carryOut(beginRun(planAction(cluster, action, '20270101-000001'), noJournals));
+    const failure = await model.carryOut(beginRepairRun(planAction(cluster, action, '20270101-000001'), noJournals));
     assert.deepEqual([failure?.output, model.named('m3').listing], ['requireAgreement', 'voter']);
   });
 

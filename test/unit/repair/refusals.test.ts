@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { losesNoMore, type PreparedAction } from '#capabilities/diagnosis/repair/prepareAction';
 import { assumeSetup } from '#core/nodes/distributions';
 import type { Machine } from '#core/repair/machines';
-import { type Decisions, decideNextStep, isAction, type RepairAction } from '#core/repair/nextAction';
+import { decideNextStep, isAction, type RepairAction, type RepairDecisions } from '#core/repair/nextAction';
 import { findCertificateProblem } from '#core/repair/observeCluster';
 import type { ObservedCluster, ObservedMember } from '#core/repair/observedCluster';
 import { addUnseenMembers, planAction, planNewCluster } from '#core/repair/planRepair';
-import { beginRun } from '#core/repair/runRepair';
+import { beginRepairRun } from '#core/repair/runRepair';
 import { type Fault, ModelCluster } from '#test/support/modelCluster';
 
 const run = '20270101-000001';
@@ -22,7 +22,7 @@ function changeMember(cluster: ObservedCluster, name: string, changes: Partial<O
 }
 
 /** Returns the kind of the next action, or the reason of the refusal with its names. */
-function decide(cluster: ObservedCluster, decisions: Partial<Decisions> = {}): string {
+function decide(cluster: ObservedCluster, decisions: Partial<RepairDecisions> = {}): string {
   const next = decideNextStep(cluster, { gone: [], replace: [], ...decisions });
   if (next === 'healthy') {
     return next;
@@ -30,7 +30,7 @@ function decide(cluster: ObservedCluster, decisions: Partial<Decisions> = {}): s
   return isAction(next) ? next.kind : [next.reason, ...next.names].join(' ');
 }
 
-function nextAction(cluster: ObservedCluster, decisions: Partial<Decisions> = {}): RepairAction {
+function nextAction(cluster: ObservedCluster, decisions: Partial<RepairDecisions> = {}): RepairAction {
   const next = decideNextStep(cluster, { gone: [], replace: [], ...decisions });
   assert.ok(isAction(next), decide(cluster, decisions));
   return next;
@@ -119,7 +119,7 @@ describe('an action that is prepared again after its confirmation', () => {
     const data = { file: 'a', needs, minRevision: 1n, kept: { ...backup, revision }, members: [] };
     const plan = planNewCluster(cluster, action, data, run);
     assert.ok(!('reason' in plan));
-    return { action, run: beginRun(plan, new Map()), ...more };
+    return { action, run: beginRepairRun(plan, new Map()), ...more };
   }
 
   it('is carried out if it keeps at least as much', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { assumeSetup } from '#core/nodes/distributions';
-import { writeCommands } from '#core/nodes/nodeScript';
+import { writeStepCommands } from '#core/nodes/nodeScript';
 import { stepsOn } from '#core/nodes/nodeStep';
 import { joinExisting } from '#core/nodes/planRejoin';
 import {
@@ -10,7 +10,7 @@ import {
   type RepairJournal,
 } from '#core/repair/internal/repairJournal';
 import { planParts, type RepairPlan } from '#core/repair/repairPlan';
-import { selectRemainingSteps, selectSteps } from '#core/repair/runRepair';
+import { selectRemainingSteps, selectRepairSteps } from '#core/repair/runRepair';
 
 const hosts = ['a', 'b'];
 const nodes = hosts.map(name => assumeSetup('kubeadm', { name, peerUrl: `https://${name}:2380` }));
@@ -34,7 +34,8 @@ const earlier = (...journals: readonly RepairJournal[]) =>
 
 describe('the journal of a repair', () => {
   it('gives the same commands as the plan that was written to it', () => {
-    const commands = (own: RepairPlan) => selectSteps(own, planParts).map(({ step }) => writeCommands(step, own.run));
+    const commands = (own: RepairPlan) =>
+      selectRepairSteps(own, planParts).map(({ step }) => writeStepCommands(step, own.run));
     assert.deepEqual(commands(journal('a', '').plan), commands(plan));
   });
 

@@ -4,7 +4,7 @@ import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { hasCode, isEtcdscopeError } from '#core/base/errors';
-import { readFormat } from '#core/snapshot/unpacking';
+import { readPackedFormat } from '#core/snapshot/unpacking';
 import { type UnpackingSizes, unpackSnapshot } from '#sources/files/unpackSnapshot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { claimPages, writeDatabase } from '../core/snapshot/databaseWriter';
@@ -41,14 +41,14 @@ describe('compressed snapshots', () => {
   };
 
   it('are told by how they begin', async () => {
-    assert.equal((await readFormat(await packedFile(gzipSync(content)))).format, 'gzip');
-    assert.equal((await readFormat(await packedFile(deflateSync(content)))).format, 'zlib');
-    assert.deepEqual(await readFormat(await packedFile(gzipSync('[{"etcdEvent":{}}]'))), {
+    assert.equal((await readPackedFormat(await packedFile(gzipSync(content)))).format, 'gzip');
+    assert.equal((await readPackedFormat(await packedFile(deflateSync(content)))).format, 'zlib');
+    assert.deepEqual(await readPackedFormat(await packedFile(gzipSync('[{"etcdEvent":{}}]'))), {
       format: 'gzip',
       content: 'increments',
     });
     for (const path of [await packedFile(new Uint8Array(1)), directory, join(directory, 'missing')]) {
-      assert.notEqual((await readFormat(path)).format, 'gzip');
+      assert.notEqual((await readPackedFormat(path)).format, 'gzip');
     }
   });
 

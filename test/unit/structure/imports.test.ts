@@ -111,7 +111,7 @@ const loadedOnFirstUse = {
     'src/capabilities/browse/shared/objectTables',
     'src/capabilities/browse/watchObjectTable',
     'src/core/health/collectMembers',
-    'src/core/health/quorum',
+    'src/core/health/clusterCondition',
   ],
   'more than 100 KB that activation does not wait for': [
     'src/vscode/browse/rows',
@@ -178,7 +178,9 @@ function resolveImport(from: string, specifier: string): string | undefined {
   return /^(media|test|package\.json)\b/.test(path) ? path : `src/${path}`;
 }
 
-/** Returns a folder such as `src/core` or `test/unit`. All pages are one layer, and so are the entry points in `src`. */
+/**
+ * Returns a folder such as `src/core` or `test/unit`. All pages are one layer, and so are the entry points in `src`.
+ */
 function layerOf(path: string): string {
   const [top = '', second = ''] = path.split('/');
   const isFolder = top !== 'media' && existsSync(join(repositoryRoot, top, second)) && !second.includes('.');

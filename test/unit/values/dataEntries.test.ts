@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { encodeDocument } from '#capabilities/values/shared/encodeDocument';
 import { bytesFromText } from '#core/base/bytes';
-import { entriesOf, type ShownEntry } from '#core/kubernetes/dataEntries';
+import { dataEntriesOf, type ShownDataEntry } from '#core/kubernetes/dataEntries';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
 import type { JsonObject } from '#core/kubernetes/json';
@@ -19,14 +19,14 @@ function stored(kind: string, fields: object, isJson = false): Uint8Array {
 }
 
 /** Returns what an editor shows: no byte order mark, and one kind of line ending. */
-function opened(value: Uint8Array, entry: ShownEntry): string {
+function opened(value: Uint8Array, entry: ShownDataEntry): string {
   const { content, isEditable } = renderDataEntry(key, decodeValue(key, value), entry, registryPrefixes);
   assert.ok(isEditable);
   const text = new TextDecoder().decode(content);
   return text.replaceAll(/\r\n|\r|\n/g, text.includes('\r\n') ? '\r\n' : '\n');
 }
 
-async function saved(value: Uint8Array | undefined, entry: ShownEntry, text: string): Promise<Uint8Array> {
+async function saved(value: Uint8Array | undefined, entry: ShownDataEntry, text: string): Promise<Uint8Array> {
   const target = { connectionId: 'a', key };
   return encodeDocument({ target, entry, content: bytesFromText(text), isFromEditor: true }, value, registryPrefixes);
 }
@@ -93,10 +93,10 @@ describe('an entry of a Secret or a ConfigMap', () => {
   it('is not offered if its bytes are not known exactly, and keeps them if its neighbor is edited', async () => {
     const value = Buffer.from(stored('ConfigMap', { data: { a: 'x', b: 'a§b' } }));
     value[value.indexOf('§')] = 0xff;
-    assert.deepEqual([...entriesOf(objectOf(value)).keys()], ['a']);
+    assert.deepEqual([...dataEntriesOf(objectOf(value)).keys()], ['a']);
     const after = Buffer.from(await saved(value, { name: 'a', isBinary: false }, 'y'));
     assert.ok(after.includes(Buffer.from([0x61, 0xff, 0xa7, 0x62])));
-    assert.equal(entriesOf(objectOf(stored('Secret', { data: { a: 'e A==' } }, true))).size, 0);
+    assert.equal(dataEntriesOf(objectOf(stored('Secret', { data: { a: 'e A==' } }, true))).size, 0);
   });
 
   it('keeps its format', async () => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { EarlierTimes } from '#vscode/watch/earlierTimes';
 
 const revisions = Array.from({ length: 64 }, (_, index) => BigInt(index + 1));
 
 /** Draws the same rows again whenever a time becomes known, as the panel does. */
-function settled(timeOf: (revision: bigint) => TimeSpan) {
+function settled(timeOf: (revision: bigint) => RevisionTimeSpan) {
   return new Promise<{ readonly texts: readonly unknown[]; readonly reads: number }>(resolve => {
     let reads = 0;
     const draw = () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
 import type { WatchOptions, WatchUpdate } from '#core/etcd/watchKeys';
-import { minCostlyRevisions } from '#core/keyspace/writeHistory';
+import { minCostlyRevisions } from '#core/keyspace/replayLimits';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { markText } from '#vscode/watch/entryRows';
 import { stateView } from '#vscode/watch/stateView';

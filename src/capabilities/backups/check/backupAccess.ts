@@ -1,6 +1,6 @@
 /** What a check of backups reads, and what it finds. */
 
-import type { StoredFile } from '#core/snapshot/backupRows';
+import type { BackupFile } from '#core/snapshot/backupRows';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { ClusterSource } from '../../source';
 
@@ -44,7 +44,7 @@ export interface BackupStorage {
   list(
     location: string,
     signal: AbortSignal,
-  ): Promise<{ readonly files: readonly StoredFile[]; readonly omitted: number }>;
+  ): Promise<{ readonly files: readonly BackupFile[]; readonly omitted: number }>;
   /** Reads a small file into memory. */
   read(location: string, maxBytes: number, signal: AbortSignal): Promise<Buffer>;
 }

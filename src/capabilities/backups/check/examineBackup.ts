@@ -3,7 +3,7 @@ import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import { bootstrapPrefix, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
 import { collectMembers } from '#core/health/collectMembers';
-import { settleAsFact } from '#core/health/healthFacts';
+import { settleAsFact } from '#core/health/fact';
 import type { BackupChain } from '#core/snapshot/rebuildAccount';
 import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
 import { findDatabaseRelease, isOlderRelease } from '#core/snapshot/snapshotDescription';

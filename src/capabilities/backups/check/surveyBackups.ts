@@ -4,8 +4,14 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { hasCode, throwIfUnexpected } from '#core/base/errors';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
-import { type BackupRow, type FileState, listBackupRows, nameSeries, newestFirst } from '#core/snapshot/backupRows';
-import { isUnsupported } from '#core/snapshot/fileFormat';
+import {
+  type BackupFileState,
+  type BackupRow,
+  listBackupRows,
+  nameBackupSeries,
+  newestBackupFirst,
+} from '#core/snapshot/backupRows';
+import { isUnsupportedFormat } from '#core/snapshot/fileFormat';
 import { bytesText, durationText } from '#report/messageText';
 import type { BackupAccess, BackupCheck, Examination, Expectations, Judgment } from './backupAccess';
 import { judgeFailure } from './judgeFailure';
@@ -108,7 +114,7 @@ export async function surveyBackups(
 /** Those that were checked stay above the others, whose times are less certain. */
 function putNewestFirst(rows: readonly CheckedBackup[]): readonly CheckedBackup[] {
   const hasChecks = ({ checks }: CheckedBackup) => checks.length > 0;
-  return [...rows.filter(hasChecks).sort(newestFirst), ...rows.filter(row => !hasChecks(row))];
+  return [...rows.filter(hasChecks).sort(newestBackupFirst), ...rows.filter(row => !hasChecks(row))];
 }
 
 async function checkRow(
@@ -132,7 +138,7 @@ async function checkRow(
 }
 
 /** A file in one of these states can be an intact backup. */
-const undecidedStates: ReadonlySet<FileState> = new Set(['encrypted', 'unreadable', 'unrecognized']);
+const undecidedStates: ReadonlySet<BackupFileState> = new Set(['encrypted', 'unreadable', 'unrecognized']);
 
 /** Returns undefined for an archive with something else. */
 async function examineRow(
@@ -167,10 +173,10 @@ async function examineRow(
 
 /** A window of zstd can be too large, and a log or the database of a different program is no damaged snapshot. */
 function mayBeIntact(format: unknown): boolean {
-  return isUnsupported(format) || format === 'zstd' || format === 'log' || format === 'sqlite';
+  return isUnsupportedFormat(format) || format === 'zstd' || format === 'log' || format === 'sqlite';
 }
 
-export function describeFileState(state: FileState): string {
+export function describeFileState(state: BackupFileState): string {
   return {
     unread: l10n.t('Not read.'),
     encrypted: l10n.t('The file is encrypted. Decrypt it into a pipe to: etcdscope snapshot check -'),
@@ -210,7 +216,10 @@ function judgeAge(time: number | undefined, maxAge: number, basis: string): Back
 function judgeFileSize(row: BackupRow, older: readonly BackupRow[]): BackupCheck {
   const id = 'size';
   // Not a typical one: after etcd was replaced by an empty one, most backups are small.
-  const largest = Math.max(0, ...older.filter(each => nameSeries(each) === nameSeries(row)).map(({ bytes }) => bytes));
+  const largest = Math.max(
+    0,
+    ...older.filter(each => nameBackupSeries(each) === nameBackupSeries(row)).map(({ bytes }) => bytes),
+  );
   if (largest === 0) {
     return { id, level: 'unknown', sentence: l10n.t('There is no cluster and no earlier backup to compare with.') };
   }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '#core/base/shape';
-import { isCertain } from '#core/snapshot/rebuildAccount';
+import { isRebuildCertain } from '#core/snapshot/rebuildAccount';
 import { rebuildSnapshot } from '#core/snapshot/rebuildSnapshot';
 import { keyFromInput, prefixFromInput } from '#report/keyInput';
 import { argument, type Capability, field, inputOf, jsonFormat } from '../../capability';
@@ -55,7 +55,7 @@ export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof in
       usersFrom,
       faults,
       unreadUpTo: newest > account.lastRevision ? newest : undefined,
-      isCertain: isCertain({ ...account, usersFrom }) && faults.length === 0,
+      isCertain: isRebuildCertain({ ...account, usersFrom }) && faults.length === 0,
     };
   },
   report: rebuildView,

@@ -5,16 +5,16 @@ import { EtcdscopeError, throwIfUnexpected } from '#core/base/errors';
 import { fullPath } from '#core/base/regularFile';
 import type { Shape, ShapeType } from '#core/base/shape';
 import { collectMembers } from '#core/health/collectMembers';
-import { settleAsFact } from '#core/health/healthFacts';
+import { settleAsFact } from '#core/health/fact';
 import { hasAlarm, highestInStatuses } from '#core/health/quorum';
 import { distributionOf } from '#core/nodes/distributions';
 import { systems } from '#core/nodes/nodeSetup';
 import { findMemberFiles } from '#core/snapshot/findDatabase';
-import { isCertain } from '#core/snapshot/rebuildAccount';
+import { isRebuildCertain } from '#core/snapshot/rebuildAccount';
 import { type RebuildSource, rebuildSnapshot } from '#core/snapshot/rebuildSnapshot';
 import type { JobOptions } from '#core/snapshot/runJob';
 import { findDatabaseRelease } from '#core/snapshot/snapshotDescription';
-import { readFormat } from '#core/snapshot/unpacking';
+import { readPackedFormat } from '#core/snapshot/unpacking';
 import { type Capability, field, inputOf, required } from '../../capability';
 import { readConfiguration } from '../../encryption/shared/readConfiguration';
 import { namespaceKeys, storesKubernetes } from '../../knownRegistries';
@@ -112,7 +112,7 @@ async function prepareRestoreGuide(
   if (!chain && (source.kind === 'wal' || memberPart.test(path))) {
     return { ...common, ...(await planForMember(source, path, options)) };
   }
-  const { format, content } = await readFormat(path);
+  const { format, content } = await readPackedFormat(path);
   const kine = source.kind === 'snapshot' ? source.file.kine : undefined;
   const { description, fault } = await judgeBackup({ path: file.path, kine, chain }, options);
   return {
@@ -153,7 +153,7 @@ async function planForMember(
     fileName: basename(from),
     sources: [from, ...others],
     isPlainFile: false,
-    isCertain: isCertain(account),
+    isCertain: isRebuildCertain(account),
   };
 }
 
@@ -165,7 +165,7 @@ async function unpackedSources(name: string): Promise<readonly RebuildSource[]> 
   if ((await stat(name)).isDirectory()) {
     return [{ name, ...(await findMemberFiles(name)) }];
   }
-  const { format, content } = await readFormat(name);
+  const { format, content } = await readPackedFormat(name);
   return format === content && content === 'database' ? [{ name, database: name }] : [];
 }
 

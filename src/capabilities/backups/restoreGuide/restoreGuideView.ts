@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { shellWord } from '#core/base/shellQuoting';
 import { distributionOf } from '#core/nodes/distributions';
-import { hostOf } from '#core/nodes/urlParts';
+import { hostOfUrl } from '#core/nodes/urlParts';
 import { findDatabaseRelease, isOlderRelease } from '#core/snapshot/snapshotDescription';
 import { about } from '#report/buttons';
 import { firstNames, keysText, nameText, numberText } from '#report/messageText';
@@ -56,7 +56,7 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
 
 function repairSection(plan: ClusterRestoreGuide): ReportSection {
   const words = [
-    ...chooseMembers(plan).map(({ peerUrls }) => `--ssh ${shellWord(hostOf(peerUrls[0]))}`),
+    ...chooseMembers(plan).map(({ peerUrls }) => `--ssh ${shellWord(hostOfUrl(peerUrls[0]))}`),
     ...(plan.gone ?? []).map(name => `--gone ${shellWord(name)}`),
     `--from ${shellWord(plan.sources[0] ?? '')}`,
   ];

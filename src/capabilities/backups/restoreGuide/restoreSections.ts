@@ -5,8 +5,8 @@ import * as l10n from '@vscode/l10n';
 import { groupBy } from '#core/base/collections';
 import { assumeSetup, distributionOf } from '#core/nodes/distributions';
 import { type NodeStep, nameRun } from '#core/nodes/nodeStep';
-import { chooseRevision, type Restore, type RestorePhase, restorePhases } from '#core/nodes/planRestore';
-import { hostOf } from '#core/nodes/urlParts';
+import { chooseRevision, type RestoreInput, type RestorePhase, restorePhases } from '#core/nodes/planRestore';
+import { hostOfUrl } from '#core/nodes/urlParts';
 import { findDatabaseRelease, type SnapshotMember } from '#core/snapshot/snapshotDescription';
 import { printPhases } from '#report/printSteps';
 import { prose, type ReportSection } from '#report/reportView';
@@ -72,13 +72,13 @@ export function labelMember({ name, id }: SnapshotMember): string {
   return name || id.toString(16);
 }
 
-function assumeNodes(guide: ClusterRestoreGuide): Restore['nodes'] {
+function assumeNodes(guide: ClusterRestoreGuide): RestoreInput['nodes'] {
   const { system, dataDirectory } = guide;
   const [first = assumeSetup(system, { host: 'NODE', dataDirectory }), ...others] = chooseMembers(guide).map(
     (member, index) => {
       const { peerUrls, clientUrls } = member;
       return assumeSetup(system, {
-        host: hostOf(peerUrls[0]),
+        host: hostOfUrl(peerUrls[0]),
         name: /^\w[^,=\s]*$/.test(labelMember(member)) ? labelMember(member) : `member-${index + 1}`,
         peerUrl: peerUrls.filter(url => !url.includes(',')).join(),
         dataDirectory,

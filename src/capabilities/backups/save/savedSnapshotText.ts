@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '#core/encryption/auditReport';
 import type { MemberFacts } from '#core/health/healthFacts';
-import type { QuotaWarning } from '#core/operations/plan';
+import type { PlanQuotaWarning } from '#core/operations/plan';
 import type { SavedSnapshot } from '#core/operations/saveSnapshot';
 import { namespaceWarning } from '#report/intermediaryText';
 import { bytesText, keysText, nameText, numberText } from '#report/messageText';
@@ -55,7 +55,7 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
   return { sentence: facts, detail: details.filter(Boolean).join(' '), isWarning: warnings.length > 0 };
 }
 
-function describeQuotaWarning(warning: QuotaWarning): string {
+function describeQuotaWarning(warning: PlanQuotaWarning): string {
   return warning === 'filled'
     ? l10n.t(
         'The database has reached its quota during the save, so the cluster refuses writes. Run {0}.',

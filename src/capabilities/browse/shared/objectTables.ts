@@ -5,7 +5,7 @@ import * as l10n from '@vscode/l10n';
 import { getOrCreate, presentItems } from '#core/base/collections';
 import { nextKey, prefixRange } from '#core/base/keyRange';
 import type { ObjectCells } from '#core/inspection/objectCells';
-import { mapPages, type ValueWork } from '#core/inspection/valueMapper';
+import { mapValuePages, type ValueWork } from '#core/inspection/valueMapper';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { currentRevision } from '#core/keyspace/readKey';
@@ -232,7 +232,7 @@ class TableReading {
     const span = requestedSpan(directory, this.request);
     const options = { signal: this.context.signal, sharesMemory: true, freesValues: true, wholePages: true };
     const pages = walkSpans(this.reader, [span], options);
-    for await (const { page, keys, results } of mapPages(pages, this.chooseWork(objectRows))) {
+    for await (const { page, keys, results } of mapValuePages(pages, this.chooseWork(objectRows))) {
       this.revision = page.revision;
       for (const [index, object] of results.entries()) {
         this.unread.add(object);

@@ -5,7 +5,7 @@ import { distributionOf } from '#core/nodes/distributions';
 import { nodeFolder } from '#core/nodes/nodePaths';
 import type { NodeShell } from '#core/nodes/nodeShell';
 import {
-  closeJournal,
+  closeRepairJournal,
   isPartlyRestored,
   type NodeChanges,
   readNodeChanges,
@@ -13,9 +13,9 @@ import {
 } from '#core/repair/abandonRepair';
 import { isRepairUnfinished } from '#core/repair/earlierRepair';
 import { isSamePeer, labelPeer } from '#core/repair/observedCluster';
-import { listNodes } from '#core/repair/repairPlan';
+import { listRepairNodes } from '#core/repair/repairPlan';
 import { type RepairRefusal, refuseRepair } from '#core/repair/repairRefusal';
-import { withLocks } from '#core/repair/runRepair';
+import { withRepairLocks } from '#core/repair/runRepair';
 import { shortened } from '#report/messageText';
 import type { LongOutcome } from '../../longChange';
 import { writeRepairCommand } from './repairCommand';
@@ -41,7 +41,7 @@ export async function planAbandoning(
     return refuseRepair('nothingToAbandon');
   }
   // A node that was not named would keep the journal, and can have swapped its data.
-  const planned = earlier && isRepairUnfinished(earlier) ? [...listNodes(earlier.plan).values()] : [];
+  const planned = earlier && isRepairUnfinished(earlier) ? [...listRepairNodes(earlier.plan).values()] : [];
   const missing = planned.filter(
     node =>
       !gone.includes(node.host) && !machines.some(each => each.node.host === node.host || isSamePeer(each.node, node)),
@@ -116,7 +116,7 @@ export function abandonRepair(
   const nodes = new Map(hosts.map(host => [host, { host, journal: journals.get(host) ?? '' }]));
   const close = async (shells: ReadonlyMap<string, NodeShell>): Promise<LongOutcome> => {
     for (const [host, shell] of shells) {
-      if (!(await closeJournal(shell))) {
+      if (!(await closeRepairJournal(shell))) {
         return {
           level: 'bad',
           sentence: l10n.t('The journal on {0} cannot be renamed. Check its disk.', shortened(host)),
@@ -130,5 +130,5 @@ export function abandonRepair(
       note: l10n.t('To see what the cluster requires now, run: {0}', writeRepairCommand(machines, {})),
     };
   };
-  return withLocks(nodes, { lockNode: host => access.openShell(host, true, signal) }, close, outdatedOutcome());
+  return withRepairLocks(nodes, { lockNode: host => access.openShell(host, true, signal) }, close, outdatedOutcome());
 }

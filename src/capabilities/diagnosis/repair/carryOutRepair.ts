@@ -5,7 +5,7 @@ import * as l10n from '@vscode/l10n';
 import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '#core/base/errors';
 import { isAboutSpeed } from '#core/diagnosis/finding';
 import { converge } from '#core/repair/converge';
-import { type Decisions, isCoveredBy, type NextStep, type RepairAction } from '#core/repair/nextAction';
+import { isActionCoveredBy, type NextStep, type RepairAction, type RepairDecisions } from '#core/repair/nextAction';
 import type { RepairRefusal } from '#core/repair/repairRefusal';
 import { type RepairFailure, type RepairRun, runRepair } from '#core/repair/runRepair';
 import type { ApplyContext, ChangeOutcome } from '../../clusterChange';
@@ -17,7 +17,7 @@ export interface RepairProposal {
   readonly survey: Survey;
   readonly actions: readonly PreparedAction[];
   readonly end: RepairRefusal | 'healthy';
-  readonly decisions: Decisions;
+  readonly decisions: RepairDecisions;
   readonly given: GivenFacts;
 }
 
@@ -110,7 +110,7 @@ async function prepareAgain(
   survey: Survey,
   action: RepairAction,
 ): Promise<PreparedAction | { readonly next: NextStep }> {
-  const confirmed = actions.find(each => isCoveredBy(each.action, action)) as PreparedAction;
+  const confirmed = actions.find(each => isActionCoveredBy(each.action, action)) as PreparedAction;
   if (survey === first) {
     return confirmed;
   }

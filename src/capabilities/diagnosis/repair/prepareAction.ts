@@ -6,9 +6,9 @@
 import type { Peer } from '#core/nodes/nodeSetup';
 import type { NodeShell } from '#core/nodes/nodeShell';
 import { nameRun } from '#core/nodes/nodeStep';
-import { canCarryOut } from '#core/repair/earlierRepair';
+import { canCarryOutRepair } from '#core/repair/earlierRepair';
 import { askGoneMachine, type MachineAnswer } from '#core/repair/goneMachines';
-import { isHealthy, type RepairAction, restoresBackup } from '#core/repair/nextAction';
+import { isObservedHealthy, type RepairAction, restoresBackup } from '#core/repair/nextAction';
 import {
   isNameOf,
   isOnNode,
@@ -19,7 +19,13 @@ import {
 } from '#core/repair/observedCluster';
 import { addUnseenMembers, planAction, planNewCluster } from '#core/repair/planRepair';
 import { type RepairRefusal, refuseRepair } from '#core/repair/repairRefusal';
-import { beginRun, continueRun, type RepairRun, runNodeStep, selectRemainingSteps } from '#core/repair/runRepair';
+import {
+  beginRepairRun,
+  continueRepairRun,
+  type RepairRun,
+  runNodeStep,
+  selectRemainingSteps,
+} from '#core/repair/runRepair';
 import type { Button } from '#report/buttons';
 import type { PlanChange } from '../../maintenance/operations/changeOfPlan';
 import { freeSpaceChange } from '../../maintenance/operations/freeSpaceCapability';
@@ -56,7 +62,7 @@ export async function prepareAction(
   if ('reason' in prepared) {
     return prepared;
   }
-  if (!canCarryOut(prepared.run.plan)) {
+  if (!canCarryOutRepair(prepared.run.plan)) {
     return refuseRepair('byHand');
   }
   const checked = await checkGone(session, prepared.run, given.gone);
@@ -73,10 +79,13 @@ async function planRun(
   const { journals } = survey;
   const { kind, continues } = action;
   if (continues) {
-    return { action, run: continueRun(continues, selectRemainingSteps(continues, isHealthy(cluster)), journals) };
+    return {
+      action,
+      run: continueRepairRun(continues, selectRemainingSteps(continues, isObservedHealthy(cluster)), journals),
+    };
   }
   if (kind !== 'restore' && kind !== 'survivors') {
-    const run = beginRun(planAction(cluster, action, nameRun()), journals);
+    const run = beginRepairRun(planAction(cluster, action, nameRun()), journals);
     // What a compaction frees can be measured only in the cluster as it is.
     const isMeasured = kind === 'space' && cluster === survey.cluster;
     return isMeasured ? { action, run, freeing: await planFreeing(session, action) } : { action, run };
@@ -90,7 +99,12 @@ async function planRun(
   if ('reason' in plan) {
     return plan;
   }
-  return { action, run: beginRun(plan, journals), data, repeats: backup && findSameRestore(survey.cluster, backup) };
+  return {
+    action,
+    run: beginRepairRun(plan, journals),
+    data,
+    repeats: backup && findSameRestore(survey.cluster, backup),
+  };
 }
 
 function findSameRestore({ earlier }: ObservedCluster, { kept }: RebuiltData): string | undefined {

@@ -16,7 +16,7 @@ import { findApiServers } from '#core/repair/observeCluster';
 import { hasState, isOnNode, listHosts, type ObservedMember } from '#core/repair/observedCluster';
 import type { PreparedData } from '#core/repair/planRepair';
 import { type RepairRefusal, refuseRepair } from '#core/repair/repairRefusal';
-import { isCertain, type RebuildAccount } from '#core/snapshot/rebuildAccount';
+import { isRebuildCertain, type RebuildAccount } from '#core/snapshot/rebuildAccount';
 import { rebuildSnapshot } from '#core/snapshot/rebuildSnapshot';
 import type { ReportFinding } from '#report/reportView';
 import { withoutButtons } from '#report/reportView';
@@ -150,7 +150,7 @@ async function writeData(
       path: undefined,
       knownAt: undefined,
       sources: names,
-      isCertain: isCertain(account),
+      isCertain: isRebuildCertain(account),
     });
     const time = await findTime(survivingFiles, revision, signal);
     return (

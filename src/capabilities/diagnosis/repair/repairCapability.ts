@@ -4,9 +4,9 @@ import { presentItems } from '#core/base/collections';
 import type { ShapeType } from '#core/base/shape';
 import { isAboutSpeed } from '#core/diagnosis/finding';
 import { listIncomparableMembers } from '#core/diagnosis/membership';
-import { planCourse, predictEffect } from '#core/repair/nextAction';
+import { planCourse, predictActionEffect } from '#core/repair/nextAction';
 import { type RepairRefusal, refuseRepair } from '#core/repair/repairRefusal';
-import { continueRun, type RepairRun, selectSteps } from '#core/repair/runRepair';
+import { continueRepairRun, type RepairRun, selectRepairSteps } from '#core/repair/runRepair';
 import { describeDoubt } from '#report/protectionTexts';
 import type { ReportView } from '#report/reportView';
 import { type Capability, field, inputOf } from '../../capability';
@@ -130,7 +130,7 @@ async function propose(
       return { ...proposal, actions, end: prepared };
     }
     actions.push(prepared);
-    cluster = predictEffect(cluster, action);
+    cluster = predictActionEffect(cluster, action);
   }
   return { ...proposal, actions, end: course.end };
 }
@@ -200,8 +200,8 @@ async function offerUndo(
   if (missing.length > 0) {
     return refuseRepair('otherNodes', ...missing);
   }
-  const steps = selectSteps(earlier.plan, ['undo']).filter(({ step }) => earlier.hosts.has(step.node.host));
-  const run = continueRun(earlier, steps, survey.journals);
+  const steps = selectRepairSteps(earlier.plan, ['undo']).filter(({ step }) => earlier.hosts.has(step.node.host));
+  const run = continueRepairRun(earlier, steps, survey.journals);
   return offer(session, survey, {
     question: l10n.t('Undo the interrupted repair of {0}?', listNames(earlier.plan.targets)),
     sections: [],

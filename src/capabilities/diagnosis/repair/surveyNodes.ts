@@ -3,10 +3,10 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '#core/base/collections';
 import type { Diagnosis } from '#core/diagnosis/diagnose';
-import { hasObstacle, lossesOfData } from '#core/diagnosis/finding';
+import { findingHasObstacle, lossesOfData } from '#core/diagnosis/finding';
 import type { KnownMember } from '#core/diagnosis/knownMember';
 import { peerUrlOf } from '#core/diagnosis/knownMember';
-import { lockFile, lockSeconds } from '#core/nodes/nodePaths';
+import { nodeLockFile, nodeLockSeconds } from '#core/nodes/nodePaths';
 import type { Peer } from '#core/nodes/nodeSetup';
 import type { NodeShell } from '#core/nodes/nodeShell';
 import { isRepairUnfinished } from '#core/repair/earlierRepair';
@@ -15,7 +15,7 @@ import { hasSurvivingFiles } from '#core/repair/nextAction';
 import { observeCluster } from '#core/repair/observeCluster';
 import type { ObservedCluster } from '#core/repair/observedCluster';
 import { hasState, isNameOf, isOnNode } from '#core/repair/observedCluster';
-import type { Journals } from '#core/repair/runRepair';
+import type { RepairJournals } from '#core/repair/runRepair';
 import { shortened } from '#report/messageText';
 import type { RunContext } from '../../capability';
 import type { NodeAccess } from '../../nodeAccess';
@@ -24,7 +24,7 @@ export interface Survey {
   readonly diagnosis: Diagnosis;
   readonly machines: readonly Machine[];
   readonly cluster: ObservedCluster;
-  readonly journals: Journals;
+  readonly journals: RepairJournals;
 }
 
 /** The way to the nodes for as long as a plan is made, or carried out. Its shells hold no lock. */
@@ -98,7 +98,7 @@ async function diagnoseWhenUnlocked({ access, signal, openShell }: NodeSession):
   const locked = listMachines(diagnosis).filter(({ profile }) => profile.isLocked);
   for (const { node } of locked) {
     const shell = await openShell(node.host);
-    if (!(await shell.run(`flock -w ${lockSeconds} ${lockFile} true`)).isSuccess) {
+    if (!(await shell.run(`flock -w ${nodeLockSeconds} ${nodeLockFile} true`)).isSuccess) {
       return diagnosis;
     }
   }
@@ -116,7 +116,7 @@ async function findCorrupted(
 ): Promise<readonly KnownMember[]> {
   const corrupted: KnownMember[] = [];
   for (const { member, node } of machines) {
-    if (member && states.get(member)?.kind === 'stopped' && !hasObstacle(causes, member)) {
+    if (member && states.get(member)?.kind === 'stopped' && !findingHasObstacle(causes, member)) {
       announce(l10n.t('Checking a copy of the data of {0}…', shortened(node.host)));
       const copy = await access.diagnoseCopy(await access.copyData(node, signal), signal);
       if (copy.causes.some(({ id }) => lossesOfData.includes(id))) {

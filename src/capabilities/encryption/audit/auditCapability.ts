@@ -10,7 +10,7 @@ import {
 } from '#core/encryption/encryptionConfiguration';
 import { type EncryptionPolicy, policyRuleFor } from '#core/encryption/encryptionPolicy';
 import { collectMembers } from '#core/health/collectMembers';
-import { settleAsFact } from '#core/health/healthFacts';
+import { settleAsFact } from '#core/health/fact';
 import { needsSshToItsNode } from '#core/health/quorum';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';

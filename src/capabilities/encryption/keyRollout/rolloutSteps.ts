@@ -21,7 +21,7 @@ export interface RolloutFile {
   readonly stage: RolloutStage;
   /** The new key, for KMS the name of its plugin. */
   readonly keyName: string;
-  /** Its names in the entries of the file, see `namesOfKey`. */
+  /** Its names in the entries of the file, see `namesOfRolloutKey`. */
   readonly newKeys: readonly string[];
   readonly isKms: boolean;
   /** True if the file still has identity, so that API servers can read plaintext. */

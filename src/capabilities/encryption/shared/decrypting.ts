@@ -1,4 +1,4 @@
-import type { ReadOptions } from '#core/inspection/inspect';
+import type { InspectionReadOptions } from '#core/inspection/inspect';
 import type { AtRest } from './atRestValues';
 
 /** The default maximum number of calls to the plugins of KMS providers. */
@@ -10,7 +10,7 @@ export function decrypting(
   connectionId: string,
   signal: AbortSignal | undefined,
   pluginCalls = maxPluginCalls,
-): NonNullable<ReadOptions['decrypt']> {
+): NonNullable<InspectionReadOptions['decrypt']> {
   const budget = { pluginCalls };
   return async ({ key, value }) => {
     const { plaintext, protection } = await atRest.open({ connectionId, key }, value, { budget, signal });

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { EtcdscopeError } from '#core/base/errors';
-import { readRegularFile, statRegularFile, withPurpose } from '#core/base/regularFile';
+import { readRegularFile, statRegularFile, withFilePurpose } from '#core/base/regularFile';
 import { readTextFile, toUtf8 } from '#core/base/textFile';
-import { parseToken, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
+import { parseBootstrapToken, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
 import type { EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { readSmallFiles } from '#core/snapshot/archiveEntries';
-import { readFormat, unpackError } from '#core/snapshot/unpacking';
+import { readPackedFormat, unpackError } from '#core/snapshot/unpacking';
 
 /** Maximum size in bytes. A real file has a few thousand. */
 const maxBytes = 1024 * 1024;
@@ -30,12 +30,12 @@ export type KeyFile =
  * position.
  */
 export async function readKeyFile(path: string): Promise<KeyFile> {
-  if ((await readFormat(path)).content === 'tar') {
-    const archive = await withPurpose('encryptionConfiguration', readRegularFile(path, maxArchiveBytes));
+  if ((await readPackedFormat(path)).content === 'tar') {
+    const archive = await withFilePurpose('encryptionConfiguration', readRegularFile(path, maxArchiveBytes));
     return { kind: 'archive', configuration: parseEncryptionConfiguration(await findInArchive(archive, path)) };
   }
-  const text = (await withPurpose('encryptionConfiguration', readTextFile(path, maxBytes))).toString();
-  const password = parseToken(text);
+  const text = (await withFilePurpose('encryptionConfiguration', readTextFile(path, maxBytes))).toString();
+  const password = parseBootstrapToken(text);
   return password === undefined
     ? { kind: 'configuration', configuration: parseEncryptionConfiguration(text) }
     : { kind: 'token', password };
@@ -77,7 +77,7 @@ export async function openKeyFile(file: KeyFile, reader: KeyspaceReader | undefi
 export async function readHashedConfiguration(
   path: string,
 ): Promise<{ readonly configuration: EncryptionConfiguration; readonly hash: string }> {
-  const bytes = await withPurpose('encryptionConfiguration', readRegularFile(path, maxBytes));
+  const bytes = await withFilePurpose('encryptionConfiguration', readRegularFile(path, maxBytes));
   return {
     configuration: parseEncryptionConfiguration(toUtf8(bytes).toString()),
     hash: createHash('sha256').update(bytes).digest('hex'),
@@ -89,6 +89,6 @@ export async function readHashedConfiguration(
  * @throws EtcdscopeError `file.unreadable` if the path is not a regular file.
  */
 export async function configurationVersion(path: string): Promise<string> {
-  const { mtimeMs, size } = await withPurpose('encryptionConfiguration', statRegularFile(path));
+  const { mtimeMs, size } = await withFilePurpose('encryptionConfiguration', statRegularFile(path));
   return `${size} ${mtimeMs}`;
 }

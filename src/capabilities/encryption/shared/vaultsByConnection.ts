@@ -8,7 +8,7 @@ import { sealAtRest } from '#core/encryption/encryptAtRest';
 import {
   type EncryptionConfiguration,
   type GroupResource,
-  hasKey,
+  providerHasKey,
   providersOf,
 } from '#core/encryption/encryptionConfiguration';
 import { candidatesFor, keysOfResource, type ProviderCheck } from '#core/encryption/keyCandidates';
@@ -226,6 +226,8 @@ function resourceToSeal(
     return own;
   }
   const { providers = [] } = providersOf(configuration, stored) ?? {};
-  const isRead = providers.some(provider => provider.kind === replaces.provider && hasKey(provider, replaces.keyName));
+  const isRead = providers.some(
+    provider => provider.kind === replaces.provider && providerHasKey(provider, replaces.keyName),
+  );
   return isRead ? stored : undefined;
 }

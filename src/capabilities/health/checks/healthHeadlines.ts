@@ -8,7 +8,7 @@ import { presentItems } from '#core/base/collections';
 import type { HealthArea } from '#core/health/checkResult';
 import { alwaysThreatensService, areaOfCheck } from '#core/health/checkTraits';
 import { countStatuses } from '#core/health/evaluateHealth';
-import { isProblem } from '#core/health/gradeStatus';
+import { isProblemStatus } from '#core/health/gradeStatus';
 import { firstNames } from '#report/messageText';
 import { goodIfSeen, type Verdict } from '#report/verdict';
 import type { HealthResult } from './healthOutcome';
@@ -24,7 +24,10 @@ const maxNamedChecks = 5;
  */
 export function healthHeadlines(result: HealthResult, views: readonly CheckView[]): ReadonlyMap<HealthArea, Verdict> {
   const { verdicts } = result.report;
-  const urgent = [...views.filter(({ status }) => isProblem(status)).map(({ id }) => id), ...result.report.notChecked];
+  const urgent = [
+    ...views.filter(({ status }) => isProblemStatus(status)).map(({ id }) => id),
+    ...result.report.notChecked,
+  ];
   const areas = new Set([...urgent.map(areaOfCheck), ...(Object.keys(verdicts) as HealthArea[])]);
   const viewsOf = (area: HealthArea) => views.filter(({ id }) => areaOfCheck(id) === area);
   return new Map([...areas].map(area => [area, headlineOf(area, result, viewsOf(area))]));
@@ -47,7 +50,8 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
     // A gateway that is off can be intended, or be the reason for this check.
     ...views
       .filter(
-        ({ id, status, items }) => id === 'gateway' && !isProblem(status) && items.length > 0 && !facts.kubernetes,
+        ({ id, status, items }) =>
+          id === 'gateway' && !isProblemStatus(status) && items.length > 0 && !facts.kubernetes,
       )
       .map(({ found }) => `${found}.`),
     ...others.map(sentence => `${sentence}.`),
@@ -55,7 +59,7 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
   ]).join(' ');
   const labeled = (sentence: string) =>
     area === 'security' ? l10n.t('Security and versions: {0}', sentence) : sentence;
-  if (isProblem(status)) {
+  if (isProblemStatus(status)) {
     const isServing = views.every(
       view => view.status === 'ok' || !alwaysThreatensService(view.id) || view.id === 'hashKv',
     );

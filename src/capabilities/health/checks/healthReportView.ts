@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '#core/base/collections';
 import { alwaysThreatensService } from '#core/health/checkTraits';
+import { judgeClusterCondition } from '#core/health/clusterCondition';
 import { hasUnhealthyMember } from '#core/health/judgeMembers';
-import { judgeClusterCondition } from '#core/health/quorum';
 import { buildTable } from '#report/buildTable';
 import type { PlainButton } from '#report/buttons';
 import { problemText } from '#report/errors/problemText';

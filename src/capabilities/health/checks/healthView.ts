@@ -3,9 +3,10 @@ import { presentItems } from '#core/base/collections';
 import type { ErrorCode } from '#core/base/errors';
 import { usesPowerShell } from '#core/base/localShell';
 import { shellWord } from '#core/base/shellQuoting';
-import type { Allowance, CheckStatus, Limit, MemberFinding } from '#core/health/checkResult';
+import type { CheckAllowance, CheckLimit, CheckStatus, MemberFinding } from '#core/health/checkResult';
 import { compareUrgency, isThreatToService } from '#core/health/checkTraits';
-import { type HealthFacts, type MemberFacts, notAskedFact } from '#core/health/healthFacts';
+import { notAskedFact } from '#core/health/fact';
+import type { HealthFacts, MemberFacts } from '#core/health/healthFacts';
 import type { CheckId, CheckOf, HealthCheck } from '#core/health/healthReport';
 import { findOutvoted } from '#core/health/judgeMembers';
 import { needsSshToItsNode } from '#core/health/quorum';
@@ -141,12 +142,16 @@ function viewOf<Id extends CheckId>(
   };
 }
 
-function limitOf<Id extends CheckId>(threshold: Limit, allowance: Allowance | undefined, text: CheckText<Id>): string {
+function limitOf<Id extends CheckId>(
+  threshold: CheckLimit,
+  allowance: CheckAllowance | undefined,
+  text: CheckText<Id>,
+): string {
   const amount = allowance && quantityText(allowance.value, allowance.unit);
   return limitText(threshold, amount && (text.allowance?.(amount) ?? amount));
 }
 
-function hasNumber({ warning, critical }: Limit): boolean {
+function hasNumber({ warning, critical }: CheckLimit): boolean {
   return warning !== undefined || critical !== undefined;
 }
 

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import type { Fact, HealthFacts, MemberFacts } from '#core/health/healthFacts';
+import type { Fact } from '#core/health/fact';
+import type { HealthFacts, MemberFacts } from '#core/health/healthFacts';
 import { memberSpaceOf } from '#core/health/memberSpace';
 import { buildTable, type TableColumn } from '#report/buildTable';
 import { problemText } from '#report/errors/problemText';

@@ -3,15 +3,8 @@
 import { emptyBytes } from '#core/base/bytes';
 import { withinDeadline } from '#core/base/timers';
 import { Deadline } from '#core/health/deadline';
-import {
-  type Fact,
-  type HealthFacts,
-  knownFact,
-  mapFact,
-  notAskedFact,
-  type ObjectProblems,
-  settleAsFact,
-} from '#core/health/healthFacts';
+import { type Fact, knownFact, mapFact, notAskedFact, settleAsFact } from '#core/health/fact';
+import type { HealthFacts, ObjectProblems } from '#core/health/healthFacts';
 import type { LeftoverReason } from '#core/inspection/leftoverReport';
 import { keyText } from '#core/keyspace/keyText';
 import { compressedObjectsText } from '#report/compressedTexts';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { usesPowerShell } from '#core/base/localShell';
-import type { Problem } from '#core/health/healthFacts';
-import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '#core/health/measureLoad';
+import type { Problem } from '#core/health/fact';
+import type { ClusterLoad, MeasuredLoad, WriteLoad } from '#core/health/measureLoad';
 import { buildTable } from '#report/buildTable';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { problemText } from '#report/errors/problemText';
@@ -19,7 +19,7 @@ export interface Load {
   readonly name: string;
   /** The members, sorted by the bytes that they sent, highest first. */
   readonly members: readonly LoadedMember[];
-  readonly written: WrittenKeys | undefined;
+  readonly written: WriteLoad | undefined;
   /** Sentences about what could not be measured. */
   readonly gaps: readonly string[];
 }
@@ -137,7 +137,7 @@ function tablesOf(members: readonly LoadedMember[]): readonly ReportSection[] {
   ];
 }
 
-function keysOf({ keys, writes, isComplete }: WrittenKeys): ReportSection {
+function keysOf({ keys, writes, isComplete }: WriteLoad): ReportSection {
   return {
     title: l10n.t('Keys That Are Written Most'),
     text: [

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { parseRoute } from '#core/base/routeName';
+import { errorOfFact } from '#core/health/fact';
 import { failedMemberStatus } from '#core/health/gradeStatus';
 import type { ClusterFacts, EndpointFacts } from '#core/health/healthFacts';
-import { errorOfFact } from '#core/health/healthFacts';
 import { judgeMembers } from '#core/health/judgeMembers';
 import { findUnusedHosts, highestInStatuses, unusedEndpoints, wasNotAsked } from '#core/health/quorum';
 import { problemText } from '#report/errors/problemText';

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '#core/base/collections';
-import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '#core/health/healthFacts';
-import { readProblemOf } from '#core/health/judgeMembers';
+import type { Problem } from '#core/health/fact';
+import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts } from '#core/health/healthFacts';
+import { findMemberReadProblem } from '#core/health/judgeMembers';
 import { alarmOfError } from '#core/health/statusAlarms';
 import { problemText } from '#report/errors/problemText';
 import { adviseOnDefragmenting } from '#report/memberStateText';
@@ -52,7 +53,7 @@ function reachNotes(member: MemberFacts, failed: Level, context: ViewContext): r
     }
     return [{ level: 'warning', text: status.problem.code === 'auth.permissionDenied' ? rootOnlyText() : sentence }];
   }
-  const problem = readProblemOf(member);
+  const problem = findMemberReadProblem(member);
   return problem ? [{ level: failed, text: problemText(problem, context).sentence }] : [];
 }
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberFacts } from '#core/health/healthFacts';
-import { readProblemOf } from '#core/health/judgeMembers';
+import { findMemberReadProblem } from '#core/health/judgeMembers';
 import { memberSpaceOf } from '#core/health/memberSpace';
 import type { MemberState } from '#core/health/memberState';
 import type { HealthThresholds } from '#core/health/thresholds';
@@ -199,7 +199,7 @@ function statusFigures(
 
 function latencyFact(member: MemberFacts, context: ViewContext): FactView {
   const { linearizableRead: read } = member;
-  const problem = readProblemOf(member);
+  const problem = findMemberReadProblem(member);
   return read.value === undefined
     ? {
         text: '',

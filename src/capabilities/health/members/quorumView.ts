@@ -2,11 +2,11 @@ import * as l10n from '@vscode/l10n';
 import { memberCountStatus, quorumStatus, worstOfStatuses } from '#core/health/gradeStatus';
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '#core/health/healthFacts';
 import {
+  findMemberReadProblem,
   findOutvoted,
   findUnavailable,
   hasUnhealthyMember,
   judgeMembers,
-  readProblemOf,
 } from '#core/health/judgeMembers';
 import type { MemberState } from '#core/health/memberState';
 import {
@@ -354,7 +354,7 @@ function describeLearnerProgress(
 
 /** Returns true if the member is reachable and serves reads, so that it can be part of a quorum. */
 function isServing(member: MemberFacts): boolean {
-  return member.endpoint !== undefined && readProblemOf(member) === undefined;
+  return member.endpoint !== undefined && findMemberReadProblem(member) === undefined;
 }
 
 /** The order of the seats: members that serve reads, other reachable members, unreachable ones. */

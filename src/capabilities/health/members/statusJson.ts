@@ -1,6 +1,7 @@
 import { presentItems } from '#core/base/collections';
 import type { MemberStatus } from '#core/etcd/memberStatus';
-import type { ClusterFacts, Problem } from '#core/health/healthFacts';
+import type { Problem } from '#core/health/fact';
+import type { ClusterFacts } from '#core/health/healthFacts';
 import { type FactName, factNames, type MemberView } from '#report/membersView';
 
 /**

@@ -1,4 +1,4 @@
-import type { Limit } from '#core/health/checkResult';
+import type { CheckLimit } from '#core/health/checkResult';
 import { grade } from '#core/health/gradeStatus';
 import type { HealthThresholds } from '#core/health/thresholds';
 import type { KnownConnections } from '#report/errors/knownConnections';
@@ -15,12 +15,12 @@ export interface ViewContext {
 }
 
 /** Returns the level of a value, with the same limits as in the health report. */
-export function chooseLevel(value: number, limit: Limit): Level {
+export function chooseLevel(value: number, limit: CheckLimit): Level {
   return levelOfStatus(grade(value, limit));
 }
 
 /** Returns the level of a value, or nothing if it is good and needs no mark. */
-export function rateConcerns(value: number, limit: Limit): { readonly level?: Level } {
+export function rateConcerns(value: number, limit: CheckLimit): { readonly level?: Level } {
   const level = chooseLevel(value, limit);
   return level === 'good' ? {} : { level };
 }

@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import type { HealthArea } from '#core/health/checkResult';
 import { alwaysThreatensService, areaOfCheck } from '#core/health/checkTraits';
-import { isProblem } from '#core/health/gradeStatus';
+import { judgeClusterCondition } from '#core/health/clusterCondition';
+import { isProblemStatus } from '#core/health/gradeStatus';
 import type { ClusterFacts, FirstAnswers } from '#core/health/healthFacts';
 import type { CheckId } from '#core/health/healthReport';
-import { judgeClusterCondition } from '#core/health/quorum';
 import type { ThresholdChanges } from '#core/health/thresholds';
 import { about, type ButtonAbout, type PlainButton } from '#report/buttons';
 import { shortenedKey } from '#report/keyInput';
@@ -230,7 +230,7 @@ export function isHealthOvertaken({ health, live, kept, changes, thresholds, now
       isNewer(live.takenAt - liveAge)) ||
     results.some(
       ({ at = 0, tile }) =>
-        isNewer(at) && report.checks.some(({ id, status }) => tile.checks?.includes(id) && isProblem(status)),
+        isNewer(at) && report.checks.some(({ id, status }) => tile.checks?.includes(id) && isProblemStatus(status)),
     )
   );
 }

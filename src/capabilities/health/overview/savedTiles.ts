@@ -1,7 +1,7 @@
 /** The tiles that show what an earlier check has found, and how long ago. */
 
 import * as l10n from '@vscode/l10n';
-import { isProblem } from '#core/health/gradeStatus';
+import { isProblemStatus } from '#core/health/gradeStatus';
 import type { KubernetesFacts } from '#core/health/healthFacts';
 import { ageText, durationText, numberTexts } from '#report/messageText';
 import type { ReportAction, ReportTile } from '#report/reportView';
@@ -180,7 +180,9 @@ export function leftoversTile(
   const actions: readonly ReportAction[] = [{ id: 'findLeftovers', label: l10n.t('Find Leftovers') }];
   const tile = { title: l10n.t('Leftovers'), actions, checks: ['undecodableObjects', 'stuckDeletions'] } as const;
   const report = health?.kind === 'examined' && keysReadAt(health) > (leftovers?.at ?? 0) ? health.report : undefined;
-  const concern = report?.checks.find(({ id, status }) => tile.checks.some(each => each === id) && isProblem(status));
+  const concern = report?.checks.find(
+    ({ id, status }) => tile.checks.some(each => each === id) && isProblemStatus(status),
+  );
   const found =
     report && concern
       ? { ...concernVerdict(concern, { level: 'information', sentence: '', detail: '' }, ''), at: report.takenAt }

@@ -2,8 +2,8 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
-import type { FoundUser } from '#core/kubernetes/auditLog';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
+import type { AuditUser } from '#core/kubernetes/auditLog';
 import type { FieldHistory, FieldPeriod } from '#core/kubernetes/fieldHistory';
 import type { FieldOwner } from '#core/kubernetes/fieldOwners';
 import { userWords } from '#report/changeWords';
@@ -32,8 +32,8 @@ export interface FieldWrite {
   readonly managers: readonly string[];
   /** See {@link FieldOwner.isLikely}. */
   readonly isLikely: boolean;
-  readonly time: TimeSpan | undefined;
-  readonly user?: FoundUser;
+  readonly time: RevisionTimeSpan | undefined;
+  readonly user?: AuditUser;
   /** The name of the cluster or file that has the value. */
   readonly source: string;
 }
@@ -91,7 +91,7 @@ function namesOf(owners: readonly FieldOwner[]): readonly string[] {
  * Returns the latest time at which the value can have been set. A write removes a field from all managers but the
  * writer, so the earliest time of its managers is that limit.
  */
-function latestTime({ owners, first }: FieldPeriod<WrittenState>): TimeSpan | undefined {
+function latestTime({ owners, first }: FieldPeriod<WrittenState>): RevisionTimeSpan | undefined {
   const times = [...owners.map(({ time, isLikely }) => (isLikely ? undefined : time)), first.time?.to];
   const time = Math.min(...times.filter(each => each !== undefined));
   return Number.isFinite(time) ? { from: time, to: time } : undefined;
@@ -114,7 +114,7 @@ export function whoText({ writers, managers, isLikely, user }: FieldWrite): stri
  * Returns when a write took place.
  * @param timeText Formats a time: {@link agoText} in VS Code, `utcSpanText` in reports that are exported.
  */
-export function whenText(write: FieldWrite, timeText: (time: TimeSpan) => string): string {
+export function whenText(write: FieldWrite, timeText: (time: RevisionTimeSpan) => string): string {
   const when = write.time
     ? timeText(write.time)
     : l10n.t('revision {0}', revisionText(write.revision, write.isEstimate));
@@ -122,7 +122,7 @@ export function whenText(write: FieldWrite, timeText: (time: TimeSpan) => string
 }
 
 /** Returns "3 hours ago", or "between 5 minutes and 3 hours ago" if the time is not known more exactly. */
-export function agoText({ from, to }: TimeSpan): string {
+export function agoText({ from, to }: RevisionTimeSpan): string {
   const least = Date.now() - to;
   const max = Date.now() - from;
   if (least < -60_000) {

@@ -1,6 +1,6 @@
 /** The sentences of new entries of the journal. They are separate because they load the texts of all errors. */
 import * as l10n from '@vscode/l10n';
-import type { ClusterCondition } from '#core/health/quorum';
+import type { ClusterCondition } from '#core/health/clusterCondition';
 import { errorSummary } from '#report/errors/errorSentences';
 import { firstNames, nameText } from '#report/messageText';
 

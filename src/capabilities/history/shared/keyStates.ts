@@ -4,10 +4,10 @@ import { throwIfAborted } from '#core/base/errors';
 import { yieldIfDue } from '#core/base/eventLoop';
 import type { KeyValue } from '#core/base/keyValue';
 import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
-import type { FoundUser } from '#core/kubernetes/auditLog';
-import { compareObjects, isCompanion } from '#core/kubernetes/fieldChanges';
+import type { AuditUser } from '#core/kubernetes/auditLog';
+import { findFieldChanges, isCompanion } from '#core/kubernetes/fieldChanges';
 import { isJsonObject } from '#core/kubernetes/json';
 import { type ObjectState, objectState, recordedWrite } from '#core/kubernetes/objectState';
 import type { FieldManager } from '#core/kubernetes/writeOrigin';
@@ -30,8 +30,8 @@ export interface WrittenState extends ObjectState, FoundValue {
   readonly replaced: 'nothing' | 'next' | 'unknown';
   /** Who wrote this state; absent if the write did not record that. */
   readonly writer?: FieldManager | 'thisWindow' | undefined;
-  readonly time?: TimeSpan | undefined;
-  readonly user?: FoundUser | undefined;
+  readonly time?: RevisionTimeSpan | undefined;
+  readonly user?: AuditUser | undefined;
   /** True if its write has changed only the status of a Kubernetes object. */
   readonly isStatus?: boolean;
   /** True if it was created long after the time that it records, as by a restore. */
@@ -247,7 +247,7 @@ function isStatusWrite(earlier: ObjectState | undefined, { decoded, fields: afte
   if (!decoded?.kind || !isJsonObject(before) || !isJsonObject(after) || !after.status) {
     return false;
   }
-  const { fields } = compareObjects({
+  const { fields } = findFieldChanges({
     before,
     after: { ...after, status: before.status ?? null },
     isSecret: false,

@@ -1,4 +1,4 @@
-import { isAlarming, isStoppedController } from '#core/inspection/alarmingChanges';
+import { isAlarmingChange, isStoppedController } from '#core/inspection/alarmingChanges';
 import type { ChangeTimeline, TimelineLine, TimelineProblem } from '#core/inspection/changeTimeline';
 import type { Waiting } from '#core/inspection/findWaiting';
 import type { Level } from '#report/verdict';
@@ -87,7 +87,7 @@ export function isLoss({ cause: { action, object }, effects }: TimelineLine): bo
 export function chooseLevel(line: TimelineLine): Level {
   const { role, cause } = line;
   const isSerious =
-    isLoss(line) || (isAlarming({ cause, size: 0, times: Number.POSITIVE_INFINITY }) && !cause.existsAgain);
+    isLoss(line) || (isAlarmingChange({ cause, size: 0, times: Number.POSITIVE_INFINITY }) && !cause.existsAgain);
   return role === 'likely' || role === 'possible' || isSerious ? 'warning' : 'information';
 }
 

@@ -3,13 +3,13 @@ import { EtcdscopeError, throwIfAborted, throwUnless } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { KeyValue } from '#core/base/keyValue';
 import type { EtcdStore } from '#core/etcd/etcdStore';
-import { compareWithKeySample, deleteSampled, type KeySample, sampleKeys } from '#core/keyspace/countKeys';
 import { keyText } from '#core/keyspace/keyText';
+import { compareWithKeySample, deleteSampled, type KeySample, sampleKeys } from '#core/keyspace/sampleKeys';
 import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
 import { applyChanges } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
-import { type ChangePlan, type Rebase, withCurrentStates } from '#core/writes/changePlan';
-import { ignoringStatus, isAsShown, writeIgnoringStatus } from '#core/writes/concurrentChanges';
+import { type ChangePlan, type ChangeRebase, withCurrentStates } from '#core/writes/changePlan';
+import { isUnchangedSinceShown, rebaseIgnoringStatus, writeIgnoringStatus } from '#core/writes/concurrentChanges';
 import { holdsWatchedObjects } from '#core/writes/distinctRevisions';
 import { knownStatesOf } from '#core/writes/knownStates';
 import { planDeletion } from '#core/writes/planDeletion';
@@ -112,7 +112,7 @@ export async function plannedDeletion(cluster: ChangedCluster, plan: ChangePlan)
     }),
     ...applyingPlan(
       cluster,
-      { ...plan, rebase: ignoringStatus(objectReader(cluster).codec) },
+      { ...plan, rebase: rebaseIgnoringStatus(objectReader(cluster).codec) },
       {
         task: l10n.t('Deleting keys'),
         done: (count, all, example) =>
@@ -221,12 +221,12 @@ async function deleteObjects(
   const shown = { ...objectReader(cluster, store), revision: sample.revision };
   const changed = keys.filter(({ modRevision }) => modRevision > sample.revision);
   for await (const [, current] of withCurrentStates(store, changed, { signal })) {
-    if (current && !(await isAsShown(shown, current))) {
+    if (current && !(await isUnchangedSinceShown(shown, current))) {
       throw new EtcdscopeError('key.conflict');
     }
   }
-  const rebase: Rebase = async (change, before) =>
-    (await isAsShown(shown, before)) ? { ...change, before } : undefined;
+  const rebase: ChangeRebase = async (change, before) =>
+    (await isUnchangedSinceShown(shown, before)) ? { ...change, before } : undefined;
   // Undo starts at this revision, so that it does not restore keys that other clients have deleted before.
   const revision = (store.history.known?.revision ?? sample.revision) + 1n;
   const { changes, reason } = await runWithJournal(

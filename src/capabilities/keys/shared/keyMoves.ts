@@ -2,13 +2,13 @@ import * as l10n from '@vscode/l10n';
 import { concatBytes, emptyBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions } from '#core/base/keyValue';
-import { sampleKeys } from '#core/keyspace/countKeys';
 import { keyText } from '#core/keyspace/keyText';
+import { sampleKeys } from '#core/keyspace/sampleKeys';
 import type { LeftKeys } from '#core/writes/applyChanges';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import { runWithJournal } from '#core/writes/changeJournal';
 import { moveConflicts } from '#core/writes/moveConflicts';
-import { type CopyRewrite, isRepeatable, type MoveReport, moveKeys } from '#core/writes/moveKeys';
+import { type CopyRewrite, isMoveRepeatable, type MoveReport, moveKeys } from '#core/writes/moveKeys';
 import { quoted } from '#report/keyInput';
 import { firstTexts, keysText } from '#report/messageText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../../clusterChange';
@@ -78,7 +78,7 @@ export async function keyMove(
       const current = await writer(cluster);
       // A move with changed values is not journaled for resuming, because that would copy the remaining keys with their
       // original values.
-      const move = changed || !isRepeatable(request) ? {} : { move: request };
+      const move = changed || !isMoveRepeatable(request) ? {} : { move: request };
       const places = isPrefix ? { createsBelow: to, ...move } : { keys: [{ key: to, modRevision: 0n }] };
       const options = { signal, onProgress: (moved: number) => progress?.(moved / free), rewrite: changed?.rewrite };
       const report = await runWithJournal(current, { connectionId: configuration.id, task, ...places }, () =>

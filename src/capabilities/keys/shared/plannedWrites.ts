@@ -8,11 +8,11 @@ import { placeOfStoredKey } from '#core/kubernetes/registryObjects';
 import { type EtcdPrefixes, registryPrefixes } from '#core/kubernetes/registryPath';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import { keysPerTransaction } from '#core/writes/changePlan';
-import { pagesBelow, readPages } from '#core/writes/keyPages';
+import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
 import { type CopyRewrite, findRenameObstacle } from '#core/writes/moveKeys';
 import type { RestorationPlan } from '#core/writes/restoration';
 import type { Rewrite, RewriteRequest } from '#core/writes/rewriteValues';
-import { readStates } from '#core/writes/usableStates';
+import { readFormerStates } from '#core/writes/usableStates';
 import type { CheckedWrite } from '../../values/shared/writeHazards';
 import type { UndoableWrite } from './undoableWrite';
 
@@ -34,8 +34,8 @@ async function* readObjects(
   }
   const isObject = ({ key }: Pick<KeyValue, 'key'>) => placeOfStoredKey(key, reader.etcdPrefixes) !== undefined;
   const pages = prefix
-    ? pagesBelow(reader, prefix, { revision })
-    : readPages(reader, keys.filter(isObject), { revision });
+    ? keyPagesBelow(reader, prefix, { revision })
+    : readKeyPages(reader, keys.filter(isObject), { revision });
   for await (const page of pages) {
     yield* page.filter(isObject);
   }
@@ -49,7 +49,7 @@ export async function* writesOfMove(
   if (!canHaveObjects(to, reader.etcdPrefixes)) {
     return;
   }
-  for await (const page of isPrefix ? pagesBelow(reader, from, {}) : readPages(reader, [{ key: from }], {})) {
+  for await (const page of isPrefix ? keyPagesBelow(reader, from, {}) : readKeyPages(reader, [{ key: from }], {})) {
     for (const original of page) {
       const key = concatBytes(to, original.key.subarray(from.length));
       if (!findRenameObstacle(original, key, reader.etcdPrefixes)) {
@@ -81,7 +81,7 @@ export async function* writesOfRestoration(
   const objects = parts.flat().filter(({ key }) => placeOfStoredKey(key, target.etcdPrefixes));
   for (const batch of batchesOf(objects, keysPerTransaction)) {
     const dropped = batch.filter(({ state }) => !state);
-    const read = await readStates(source, dropped, {});
+    const read = await readFormerStates(source, dropped, {});
     const existing = batch.filter(({ exists }) => exists);
     const current = existing.length > 0 ? await target.ranges(existing.map(({ key }) => ({ key }))) : [];
     for (const planned of batch) {

@@ -3,7 +3,7 @@ import { bytesFromText } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import type { Shape } from '#core/base/shape';
 import { findRegistries } from '#core/health/findRegistries';
-import { checkedOn } from '#core/inspection/removedVersions.generated';
+import { removedVersionsCheckedOn } from '#core/inspection/removedVersions.generated';
 import { storedVersions } from '#core/inspection/storedVersions';
 import type { ObjectsButton } from '#report/foundObjects';
 import { numberText } from '#report/messageText';
@@ -49,7 +49,7 @@ export const kubernetesUpgradeCapability: Capability<
     return {
       name,
       stored,
-      checkedOn,
+      checkedOn: removedVersionsCheckedOn,
       time: Date.now(),
       isPartial: isPartlyReadable(source),
       hasOtherRegistries: !isComplete,

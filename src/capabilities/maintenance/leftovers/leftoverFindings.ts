@@ -6,7 +6,7 @@ import { hideCredentials } from '#core/kubernetes/hideCredentials';
 import {
   clearStatusCommand,
   finalizeCommand,
-  isPlainName,
+  isSafeForKubectl,
   listCommand,
   namedByKubectl,
   objectCommands,
@@ -169,7 +169,7 @@ function unconvertedResources(
   const resources = new Set(described.map(resourceNameOf));
   return groups.length === 0
     ? undefined
-    : [...resources].filter(name => isPlainName(name) && groups.some(group => name.endsWith(`.${group}`)));
+    : [...resources].filter(name => isSafeForKubectl(name) && groups.some(group => name.endsWith(`.${group}`)));
 }
 
 function conversionCommand(resource: string): string {
@@ -212,7 +212,7 @@ function stateText(
  */
 function emptyNamespaceCommands({ name, key, finalizers }: TerminatingNamespace): readonly string[] {
   if (finalizers.length > 0) {
-    const isNamed = isPlainName(name) && namedByKubectl(key) !== undefined;
+    const isNamed = isSafeForKubectl(name) && namedByKubectl(key) !== undefined;
     return isNamed ? [`kubectl edit namespace ${name}`] : [];
   }
   return ['kubectl get apiservices', finalizeCommand(key)].filter(command => command !== undefined);

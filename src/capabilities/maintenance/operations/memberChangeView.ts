@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import { writeCommands } from '#core/nodes/nodeScript';
+import { writeStepCommands } from '#core/nodes/nodeScript';
 import type { NodeStep } from '#core/nodes/nodeStep';
 import type { PlanMember, PlanStep } from '#core/operations/plan';
 import { votesOf } from '#core/operations/plan';
@@ -211,7 +211,7 @@ export function startSection(start: NodeStep<'launch'>, runsOnNodes: boolean): R
           ]
         : []),
     ],
-    commands: writeCommands(start),
+    commands: writeStepCommands(start),
   };
 }
 

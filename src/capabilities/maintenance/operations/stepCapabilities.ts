@@ -3,10 +3,10 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
 import type { EtcdReader } from '#core/etcd/etcdReader';
+import { judgeClusterCondition } from '#core/health/clusterCondition';
 import { collectMembers } from '#core/health/collectMembers';
 import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
 import { memberSpaceOf } from '#core/health/memberSpace';
-import { judgeClusterCondition } from '#core/health/quorum';
 import { checkPlan } from '#core/operations/awaitCluster';
 import type { Plan, PlanStep } from '#core/operations/plan';
 import { requireOwnEndpoints } from '#core/operations/planConditions';

@@ -14,7 +14,7 @@ import {
   type PrefixMapping,
   reversedMapping,
 } from '#core/keyspace/prefixMapping';
-import { commonParts } from '#core/keyspace/readableKeyspace';
+import { commonReadableParts } from '#core/keyspace/readableKeyspace';
 import type { Span } from '#core/keyspace/spans';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { sameExceptUids } from '#core/writes/sameExceptUids';
@@ -97,7 +97,7 @@ export async function readableOnBoth(
   mapping?: PrefixMapping,
 ): Promise<readonly Span[] | undefined> {
   const [leftParts, rightParts] = await Promise.all([left.readable?.parts(), right.readable?.parts()]);
-  const parts = commonParts(prefixRange(prefix), [
+  const parts = commonReadableParts(prefixRange(prefix), [
     leftParts && mapping ? mappedSpans(leftParts, mapping) : leftParts,
     rightParts,
   ]);

@@ -2,7 +2,7 @@ import { type BatchLimits, batchesOf } from '#core/base/collections';
 import { yieldIfDue } from '#core/base/eventLoop';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
 import { keysPerTransaction } from '#core/writes/changePlan';
-import { readStates } from '#core/writes/usableStates';
+import { readFormerStates } from '#core/writes/usableStates';
 import type { RunContext } from '../../capability';
 import { describeWrite } from '../../describeWrite';
 import type { Source } from '../../source';
@@ -34,8 +34,8 @@ export async function describeRows(
     const leftKeys = rows.map(({ key, leftKey = key, leftRevision }) => ({ key: leftKey, revision: leftRevision }));
     const rightKeys = rows.map(({ key, rightRevision }) => ({ key, revision: rightRevision }));
     const [leftStates, rightStates] = await Promise.all([
-      readStates(left.wholeReader, leftKeys, { signal }),
-      readStates(right.wholeReader, rightKeys, { signal }),
+      readFormerStates(left.wholeReader, leftKeys, { signal }),
+      readFormerStates(right.wholeReader, rightKeys, { signal }),
     ]);
     for (const [index, row] of rows.entries()) {
       await yieldIfDue();

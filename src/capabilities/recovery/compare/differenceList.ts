@@ -1,7 +1,7 @@
 import { compareBytes, textFromBytes } from '#core/base/bytes';
 import type { KeyDifference, KeyNumbers } from '#core/keyspace/compareKeyspaces';
 import { keyText } from '#core/keyspace/keyText';
-import type { FoundUser } from '#core/kubernetes/auditLog';
+import type { AuditUser } from '#core/kubernetes/auditLog';
 
 /** A difference, and the revisions at which the two sides were read. */
 export interface ListedDifference extends KeyDifference {
@@ -21,7 +21,7 @@ export interface ListedDifference extends KeyDifference {
    */
   readonly isBeforeGap?: boolean;
   /** Who has deleted it, according to an audit log. */
-  user?: FoundUser | undefined;
+  user?: AuditUser | undefined;
 }
 
 /** Maximum number of differences that are kept, about 40 MB. Further differences are only counted. */

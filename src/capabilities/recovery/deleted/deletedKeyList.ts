@@ -1,8 +1,8 @@
 /** The deleted keys as data for scripts. docs/recovery.md describes the fields. */
 
 import type { CallOptions } from '#core/base/keyValue';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
-import type { FoundUser } from '#core/kubernetes/auditLog';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
+import type { AuditUser } from '#core/kubernetes/auditLog';
 import { filesOf } from '../../backups/shared/earlierMoment';
 import { collectPage, type Listed } from '../../listed';
 import { timeOfRevision } from '../../revisionTimes';
@@ -21,7 +21,7 @@ interface ListedKey {
   /** True if only unused parts of a snapshot have the key. Later values of it can be missing. */
   readonly isRemnant: boolean;
   /** Who has deleted it, according to an audit log. */
-  readonly user?: FoundUser | undefined;
+  readonly user?: AuditUser | undefined;
   /** The further file that has the key; absent for the source itself. */
   readonly from?: string | undefined;
 }
@@ -37,7 +37,7 @@ export interface DeletedKeyList {
   /** In the order in which they were deleted. */
   readonly keys: Listed<ListedKey>;
   /** When the first and the last of the listed keys of the source itself were deleted. */
-  readonly time?: TimeSpan | undefined;
+  readonly time?: RevisionTimeSpan | undefined;
   /** The moment before these keys. */
   readonly before?: MomentBefore | undefined;
   /** The number of omitted Events, Leases, and keys that had a lease. */

@@ -2,7 +2,7 @@
 
 import { throwIfAborted } from '#core/base/errors';
 import type { HeldStates } from '#core/keyspace/heldStates';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { plainSentence } from '#report/errors/plainSentence';
 import { nameText } from '#report/messageText';
@@ -24,7 +24,7 @@ export interface DeletedSearch {
    * The times of deletions, by connection and revision. Each is read once: a compaction removes the Leases that show
    * it.
    */
-  readonly times: Map<string, TimeSpan | undefined>;
+  readonly times: Map<string, RevisionTimeSpan | undefined>;
 }
 
 export interface SearchOptions extends Omit<LocateOptions, 'earlier'> {

@@ -5,7 +5,7 @@ import { groupBy } from '#core/base/collections';
 import type { CallOptions } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { searchKeys } from '#core/keyspace/searchKeys';
 import { isShortLived } from '#core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
@@ -48,7 +48,7 @@ export interface SelectedDeletions {
 }
 
 export interface TimedRow extends DeletedRow {
-  readonly time?: TimeSpan | undefined;
+  readonly time?: RevisionTimeSpan | undefined;
 }
 
 export interface SelectOptions extends CallOptions {

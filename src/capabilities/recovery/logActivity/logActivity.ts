@@ -1,7 +1,7 @@
 import { emptyBytes } from '#core/base/bytes';
 import type { CallOptions } from '#core/base/keyValue';
 import type { Deletion } from '#core/keyspace/deletedKeys';
-import { type Delimiters, parentOf } from '#core/keyspace/delimiters';
+import { type Delimiters, parentByDelimiter } from '#core/keyspace/delimiters';
 import { isShortLived } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '#core/kubernetes/registryPath';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
@@ -65,7 +65,7 @@ function lostKey(
     revision,
     isEstimate: isLikely,
     ...(namespace !== undefined && { namespace }),
-    what: described ? resourceNameOf(described) : parentOf(key, delimiters),
+    what: described ? resourceNameOf(described) : parentByDelimiter(key, delimiters),
     isNamespace,
   };
 }

@@ -3,7 +3,7 @@ import { equalBytes } from '#core/base/bytes';
 import { groupBy, presentItems } from '#core/base/collections';
 import { shellWord } from '#core/base/shellQuoting';
 import { keyText } from '#core/keyspace/keyText';
-import type { TimeSpan } from '#core/keyspace/revisionClock';
+import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { buildTable } from '#report/buildTable';
 import { counted } from '#report/foundObjects';
 import { firstNames, nameText, numberText, numberTexts } from '#report/messageText';
@@ -213,7 +213,7 @@ function decideVerdict({
 }
 
 /** Returns the known times around some deletions, which are in the order of their revisions. */
-function timeOf(keys: readonly LostKey[], known: LogActivity['known']): TimeSpan | undefined {
+function timeOf(keys: readonly LostKey[], known: LogActivity['known']): RevisionTimeSpan | undefined {
   const first = keys[0]?.revision ?? 1n;
   const last = keys.at(-1)?.revision ?? 1n;
   const from = known.findLast(each => each.revision < first);

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import type { KeyValue } from '#core/base/keyValue';
 import { keyText } from '#core/keyspace/keyText';
-import { isHeldByOther } from '#core/keyspace/locks';
+import { isLockHeldByOther } from '#core/keyspace/locks';
 import { isShortLived } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { RestorationPlan } from '#core/writes/restoration';
@@ -112,7 +112,7 @@ export function planWithout(
 }
 
 export function isHeld({ left, right }: ListedDifference): boolean {
-  return isHeldByOther(right, left?.lease);
+  return isLockHeldByOther(right, left?.lease);
 }
 
 /** Returns true for a key that Kubernetes keeps up to date itself. */

@@ -5,7 +5,7 @@ import { bytesFromText } from '#core/base/bytes';
 import { keyText } from '#core/keyspace/keyText';
 import { oldestRevision } from '#core/keyspace/oldestRevision';
 import { readKey } from '#core/keyspace/readKey';
-import { compareObjects, nameOfElement } from '#core/kubernetes/fieldChanges';
+import { findFieldChanges, nameOfElement } from '#core/kubernetes/fieldChanges';
 import {
   type FieldPath,
   fieldAt,
@@ -95,7 +95,7 @@ export async function fieldRestoration(
       ),
     );
   }
-  const { fields, omitted } = compareObjects({ before, after: now, isSecret: true, max: maxCompared });
+  const { fields, omitted } = findFieldChanges({ before, after: now, isSecret: true, max: maxCompared });
   const [only, other] = fields.filter(({ path }) => path.endsWith(`.${field}`) && !path.startsWith('status.'));
   const isPath = [before, now].some(object => Object.hasOwn(object, field.split(/[.[]/)[0] ?? ''));
   const whole = only && !other && omitted === 0 && !isPath ? only.path : field;

@@ -2,7 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '#core/base/keyValue';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { corruptions } from '#core/kubernetes/decodingProblem';
+import { corruptionProblems } from '#core/kubernetes/decodingProblem';
 import { isBeingDeleted, isJsonObject, textAt } from '#core/kubernetes/json';
 import { isKnownKind } from '#core/kubernetes/objectKinds';
 import { namesOf } from '#report/keyInput';
@@ -139,5 +139,5 @@ function isUnreadable({ format, object, problem }: DecodedValue): boolean {
   if (format === 'encrypted' || format === 'kubernetes-compressed') {
     return false;
   }
-  return problem ? corruptions.has(problem.code) : !isJsonObject(object);
+  return problem ? corruptionProblems.has(problem.code) : !isJsonObject(object);
 }

@@ -3,7 +3,7 @@ import { describeStoredKey } from '#core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { AddressConflict } from '#core/writes/addressConflicts';
 import type { Obstacles } from '#core/writes/restoreObstacles';
-import type { VolumeState } from '#core/writes/returningObject';
+import type { ReturningVolumeState } from '#core/writes/returningObject';
 import { namesOf } from '#report/keyInput';
 import { keysText, nameText } from '#report/messageText';
 import { nameCommand } from '#report/nameCommand';
@@ -64,7 +64,7 @@ export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPre
 }
 
 function volumeLines({ claims }: Obstacles): readonly (string | false)[] {
-  const keysWith = (...states: readonly VolumeState[]) =>
+  const keysWith = (...states: readonly ReturningVolumeState[]) =>
     claims.filter(({ state }) => states.includes(state)).map(({ key }) => key);
   const gone = keysWith('gone');
   const taken = keysWith('taken');

@@ -3,7 +3,7 @@ import { equalBytes } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import { keyText } from '#core/keyspace/keyText';
-import { isHeldByOther } from '#core/keyspace/locks';
+import { isLockHeldByOther } from '#core/keyspace/locks';
 import { readKey } from '#core/keyspace/readKey';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { registryOfKey } from '#core/kubernetes/registryPath';
@@ -96,7 +96,7 @@ export async function singleRestoration(
   if (current && equalBytes(current.value, value)) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }
-  const isHeld = isHeldByOther(current, former.lease);
+  const isHeld = isLockHeldByOther(current, former.lease);
   if (isHeld && !overwriteLeased) {
     const plan = () => singleRestoration(cluster, source, state, current, { ...options, overwriteLeased: true });
     return { ...refusedChange(heldText([key])), override: takeOver(plan) };

@@ -5,8 +5,8 @@
 
 import { bytesFromText, concatBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
-import { type Clues, clueOf } from '#core/keyspace/cachedPage';
-import { keyPattern, literalParts, spellingsOf } from '#core/keyspace/keyPattern';
+import { type CachedClues, clueOf } from '#core/keyspace/cachedPage';
+import { keyPattern, literalPartsOfPattern, spellingsOf } from '#core/keyspace/keyPattern';
 import { keyText } from '#core/keyspace/keyText';
 import { type ObjectQuery, parseObjectQuery } from '#core/kubernetes/objectQuery';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
@@ -34,7 +34,7 @@ export interface KeyQuery {
    * than {@link matchOf}.
    * @param onlyKinds True if keys that match only by their text are not wanted.
    */
-  cluesIn(directory: Uint8Array, onlyKinds: boolean): Clues;
+  cluesIn(directory: Uint8Array, onlyKinds: boolean): CachedClues;
 }
 
 export function scopedText(typed: string, { namespace, allNamespaces }: QueryScope): string {
@@ -96,7 +96,7 @@ const anyName = bytesFromText('x');
 function cluesOf({ words, namespace = '', readings }: ObjectQuery, etcdPrefixes: EtcdPrefixes): KeyQuery['cluesIn'] {
   // Clues are compared with the escaped key, and names with the unescaped one. So only parts without escapes can be
   // clues.
-  const partsOf = (word: string) => literalParts(word).filter(part => keyText(bytesFromText(part)) === part);
+  const partsOf = (word: string) => literalPartsOfPattern(word).filter(part => keyText(bytesFromText(part)) === part);
   const ofWords = readings
     .flatMap(({ directories }, index) => {
       const [kind = '', ...name] = (words[index] as string).split('/');

@@ -7,7 +7,7 @@ import { keyText } from '#core/keyspace/keyText';
 import { readKeyAtRevision } from '#core/keyspace/readKey';
 import { walkValues } from '#core/keyspace/walkValues';
 import { nearestName } from '#core/kubernetes/nearestName';
-import { pluralOf } from '#core/kubernetes/objectKinds';
+import { pluralOfKind } from '#core/kubernetes/objectKinds';
 import { builtInResources, type ObjectQuery, parseObjectQuery } from '#core/kubernetes/objectQuery';
 import { objectOfKey } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, partsOf, registryOfKey } from '#core/kubernetes/registryPath';
@@ -273,7 +273,7 @@ export async function meaningOfQuery(source: Source, text: string, options: Call
     return types.size > 0 ? { full: withType([...types].join(',')) } : {};
   }
   // Two edits turn ordinary words into types, such as "models" into "nodes".
-  const [near] = [type, pluralOf(type)].flatMap(each => nearestName(each, [...builtInResources], 1) ?? []);
+  const [near] = [type, pluralOfKind(type)].flatMap(each => nearestName(each, [...builtInResources], 1) ?? []);
   return near && type.length > 5 && (await lookup.directoriesOf(near)).length > 0 ? { meant: withType(near) } : {};
 }
 

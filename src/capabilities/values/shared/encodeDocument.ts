@@ -5,12 +5,12 @@ import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '#core/base
 import { EtcdscopeError } from '#core/base/errors';
 import { startsOfLines } from '#core/base/textLines';
 import { keyText } from '#core/keyspace/keyText';
-import { entriesOf, type ShownEntry, withEntry } from '#core/kubernetes/dataEntries';
+import { dataEntriesOf, type ShownDataEntry, withDataEntry } from '#core/kubernetes/dataEntries';
 import type { DecodedValue, LayerKind } from '#core/kubernetes/decodedValue';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import type { BrokenText } from '#core/kubernetes/findBrokenText';
 import type { JsonObject } from '#core/kubernetes/json';
-import { type ChangedFields, mergeChanges } from '#core/kubernetes/mergeChanges';
+import { type MergedFields, mergeChanges } from '#core/kubernetes/mergeChanges';
 import { bytesFromNotation } from '#core/kubernetes/notation';
 import { findPlainJson } from '#core/kubernetes/plainJson';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
@@ -26,7 +26,8 @@ import {
 } from '#core/kubernetes/textThread';
 import { packValue, unpackValue } from '#core/kubernetes/unpackValue';
 import { kubernetesTime, withManager } from '#core/kubernetes/withManager';
-import { findLifecycleChange, isSameExceptStatus, type LifecycleChange } from '#core/writes/concurrentChanges';
+import { isSameExceptStatus } from '#core/writes/concurrentChanges';
+import { findLifecycleChange, type LifecycleChange } from '#core/writes/lifecycleChange';
 import type { ConnectionKey } from '#report/connectionConfiguration';
 import { keepLineEndings } from '../lineEndings';
 import { chooseEditMode, isObjectKey, type ObjectForm } from './documentFormat';
@@ -49,7 +50,7 @@ export interface DocumentText {
    */
   readonly form?: ObjectForm | undefined;
   /** Present if the text is one entry of a Secret or a ConfigMap. */
-  readonly entry?: ShownEntry | undefined;
+  readonly entry?: ShownDataEntry | undefined;
   /**
    * What the value is packed in whose content the text is, from the outside in. Absent for a text that is stored as it
    * is.
@@ -139,7 +140,7 @@ export async function encodeUnrecorded(
 /** Returns the stored object with new bytes in one entry. Everything else keeps its bytes. */
 async function encodeEntry(
   text: DocumentText,
-  { name, isBinary }: ShownEntry,
+  { name, isBinary }: ShownDataEntry,
   stored: Uint8Array | undefined,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<Uint8Array> {
@@ -149,12 +150,12 @@ async function encodeEntry(
     throw new EtcdscopeError('key.notFound', { connectionId, key: keyText(key) });
   }
   const decoded = decodeValue(key, stored);
-  const before = entriesOf(decoded.object).get(name);
+  const before = dataEntriesOf(decoded.object).get(name);
   const bytes = isBinary
     ? bytesFromNotation(textOf(target, content), 'hex')
     : await encodeText(text, before && decodeValue(emptyBytes, before));
   const object =
-    chooseEditMode(key, decoded, etcdPrefixes) === 'object' ? withEntry(decoded.object, name, bytes) : undefined;
+    chooseEditMode(key, decoded, etcdPrefixes) === 'object' ? withDataEntry(decoded.object, name, bytes) : undefined;
   if (!object) {
     throw invalid(target, 'notEditable');
   }
@@ -245,7 +246,7 @@ export interface ValueEdit {
   readonly edited: Uint8Array;
 }
 
-export interface MergedDocument extends ChangedFields {
+export interface MergedDocument extends MergedFields {
   /** The current value with the changes of the user, also in the fields that both have changed. */
   readonly value: Uint8Array;
   readonly lifecycle: LifecycleChange | undefined;

@@ -5,7 +5,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { throwUnless } from '#core/base/errors';
-import { removalOf } from '#core/inspection/kubernetesReleases';
+import { findApiRemoval } from '#core/inspection/kubernetesReleases';
 import { newestRelease } from '#core/inspection/removedVersions.generated';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { decodeValue } from '#core/kubernetes/decodeValue';
@@ -234,7 +234,7 @@ export function successorOf(type: {
 }): { readonly replacement: string; readonly removedIn: string } | undefined {
   // API servers still store these groups in a version that they no longer serve.
   const isStored = /^api(?:extensions|registration)\.k8s\.io\//.test(type.apiVersion);
-  const { replacement, removedIn } = (isStored ? undefined : removalOf(type, newestRelease)) ?? {};
+  const { replacement, removedIn } = (isStored ? undefined : findApiRemoval(type, newestRelease)) ?? {};
   return replacement && removedIn ? { replacement, removedIn } : undefined;
 }
 

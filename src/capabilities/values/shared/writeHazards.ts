@@ -17,7 +17,7 @@ import { hasLostLastFinalizer } from '#core/kubernetes/finalizers';
 import { isBeingDeleted, type JsonObject, listAt, objectAt, objectsAt, textAt } from '#core/kubernetes/json';
 import { kindOfResource } from '#core/kubernetes/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '#core/kubernetes/registryObjects';
-import { type Address, addressesOfService } from '#core/kubernetes/serviceAddresses';
+import { addressesOfService, type ServiceAddress } from '#core/kubernetes/serviceAddresses';
 import { validateInThread } from '#core/kubernetes/textThread';
 import { type AddressConflict, findAddressConflicts } from '#core/writes/addressConflicts';
 import { withCurrentStates } from '#core/writes/changePlan';
@@ -76,7 +76,7 @@ export class WriteHazards {
   private readonly undecodable: Uint8Array[] = [];
   private readonly compressed: Uint8Array[] = [];
   private readonly invalid: Uint8Array[] = [];
-  private readonly services: ReturningObject<readonly Address[]>[] = [];
+  private readonly services: ReturningObject<readonly ServiceAddress[]>[] = [];
   private readonly children = new Map<
     string,
     { readonly key: Uint8Array; readonly prefix: string; readonly keys: Uint8Array[] }
@@ -197,7 +197,7 @@ export class WriteHazards {
   }
 
   /** Only new addresses are checked, so that a Service that already shares one can still be changed. */
-  private addService(service: ReturningObject<readonly Address[]>, held: readonly Address[]): void {
+  private addService(service: ReturningObject<readonly ServiceAddress[]>, held: readonly ServiceAddress[]): void {
     const { key, place, facts } = service;
     const added = facts.filter(({ text }) => !held.some(each => each.text === text));
     this.services.push({ ...service, facts: added });

@@ -17,7 +17,7 @@ import { isAfter, minute, second } from '../evidence';
 import type { KnownMember } from '../knownMember';
 import { absenceOf } from '../knownMember';
 import { chooseMainAnswer } from '../liveAnswer';
-import { preventsStart } from '../memberDirectory';
+import { directoryPreventsStart } from '../memberDirectory';
 import type { MemberRun } from '../memberRun';
 import { findExitLine, findLastSignal, isLeaderless, lastAbout, signalsOf } from '../memberRun';
 import { findMembers } from './findMembers';
@@ -100,7 +100,7 @@ function stateInFiles({ files, runs }: KnownMember): RunState | undefined {
   if (
     runs.length > 0 &&
     directories.length > 0 &&
-    directories.every(({ problem }) => preventsStart(problem) && problem !== 'removed')
+    directories.every(({ problem }) => directoryPreventsStart(problem) && problem !== 'removed')
   ) {
     return 'down';
   }

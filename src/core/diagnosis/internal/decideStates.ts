@@ -2,9 +2,16 @@
 
 import { decideMemberState, type MemberObservation, type MemberState } from '../../health/memberState';
 import { type DiagnosedCluster, isUnresponsive } from '../diagnosedCluster';
-import { type CauseId, type Finding, hasObstacle, lossesOfData } from '../finding';
+import { type CauseId, type Finding, findingHasObstacle, lossesOfData } from '../finding';
 import type { KnownMember } from '../knownMember';
-import { findDifferentData, findListing, findMemberList, isRelated, isReset, servesEmptyCluster } from '../membership';
+import {
+  findDifferentData,
+  findMemberList,
+  findMembershipListing,
+  isRelated,
+  isReset,
+  servesEmptyCluster,
+} from '../membership';
 
 /**
  * Returns the state of each member that is listed, has answered, or whose node was probed. Without a member list, the
@@ -20,7 +27,7 @@ export function decideStates(
     if (member.node || member.answer) {
       return true;
     }
-    return hasList ? findListing(cluster, member) !== 'unlisted' : (cluster.voters?.includes(member) ?? true);
+    return hasList ? findMembershipListing(cluster, member) !== 'unlisted' : (cluster.voters?.includes(member) ?? true);
   };
   const observe = (member: KnownMember): MemberObservation => ({
     listing: classifyListing(cluster, causes, member),
@@ -41,7 +48,7 @@ function classifyListing(
   causes: readonly Finding[],
   member: KnownMember,
 ): MemberObservation['listing'] {
-  const listing = findListing(cluster, member);
+  const listing = findMembershipListing(cluster, member);
   const wasRemoved = hasCause(causes, member, ['member-removed']);
   if (listing === 'unlisted') {
     return wasRemoved || isRelated(cluster, member) ? 'unlisted' : 'stranger';
@@ -93,7 +100,9 @@ function findFaultInData(
   }
   // An etcd that waits to join has only an empty database. With wrong settings, the data can be elsewhere.
   const lacksLog = node?.isComplete && node.flags.has('data-dir') && !node.flags.has('wal-dir') && !node.hasData;
-  return hasCause(causes, member, lossesOfData) || (lacksLog && !hasObstacle(causes, member)) ? 'unusable' : undefined;
+  return hasCause(causes, member, lossesOfData) || (lacksLog && !findingHasObstacle(causes, member))
+    ? 'unusable'
+    : undefined;
 }
 
 function classifyNode(cluster: DiagnosedCluster, member: KnownMember): MemberObservation['node'] {

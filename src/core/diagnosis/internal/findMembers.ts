@@ -1,11 +1,11 @@
 /** Finds out whose each file is, and who the members are of which only others speak. */
 
 import { isLoopback } from '../../base/localAddresses';
-import { withoutUsers } from '../../kubernetes/hideCredentials';
-import { addressOf, hostOf } from '../../nodes/urlParts';
+import { withoutUrlCredentials } from '../../kubernetes/hideCredentials';
+import { addressOf, hostOfUrl } from '../../nodes/urlParts';
 import type { SnapshotMember } from '../../snapshot/snapshotDescription';
 import type { Evidence } from '../evidence';
-import { flagOf, initialClusterOf, type KnownMember, maxMembers, ownPeerUrl, peerUrlOf } from '../knownMember';
+import { initialClusterOf, type KnownMember, maxMembers, memberFlag, ownPeerUrl, peerUrlOf } from '../knownMember';
 import type { LiveAnswer } from '../liveAnswer';
 import { findExitLine, joinedRuns, type MemberRun, signalsOf } from '../memberRun';
 import { findNodeFolder, folderOf } from './bundleLayouts';
@@ -160,7 +160,7 @@ class Roll {
 
   /** Adds the endpoints and the machines that did not answer. */
   addUnanswered(files: readonly ReadFile[]): void {
-    const atHost = (host: string) => this.members.filter(member => hostOf(peerUrlOf(member)) === host);
+    const atHost = (host: string) => this.members.filter(member => hostOfUrl(peerUrlOf(member)) === host);
     for (const { name, inquiry } of files) {
       const { endpoint } = inquiry ?? {};
       const member =
@@ -174,7 +174,7 @@ class Roll {
     }
     const unplaced: Evidence[] = [];
     for (const silence of files.flatMap(file => file.silence ?? [])) {
-      const hosts = [hostOf(silence.file), / to host (\S+)/.exec(silence.text)?.[1] ?? ''].filter(Boolean);
+      const hosts = [hostOfUrl(silence.file), / to host (\S+)/.exec(silence.text)?.[1] ?? ''].filter(Boolean);
       const [member] = hosts.flatMap(host => [
         ...atHost(host),
         ...this.members.filter(({ name }) => name === host || name === host.split('.')[0]),
@@ -196,7 +196,7 @@ class Roll {
   addEmptyNodes(files: readonly ReadFile[]): void {
     for (const { name: folder, emptyNode } of files) {
       const isOwner = (member: KnownMember) => {
-        const host = hostOf(peerUrlOf(member));
+        const host = hostOfUrl(peerUrlOf(member));
         return member.name === emptyNode?.hostname || (!isLoopback(host) && emptyNode?.addresses.includes(host));
       };
       const member = onlyOne(this.members.filter(each => !each.node && isOwner(each)));
@@ -216,8 +216,9 @@ class Roll {
     const name = this.members.flatMap(initialClusterOf).find(([, each]) => isSame(each))?.[0];
     const known =
       this.members.find(each => isSame(ownPeerUrl(each))) ?? this.members.find(each => isSame(each.listedUrl));
-    const isHostTaken = this.members.some(each => hostOf(peerUrlOf(each)) === hostOf(url));
-    const member = known ?? (name ? this.named(name) : this.named(isHostTaken ? addressOf(url) : hostOf(url), false));
+    const isHostTaken = this.members.some(each => hostOfUrl(peerUrlOf(each)) === hostOfUrl(url));
+    const member =
+      known ?? (name ? this.named(name) : this.named(isHostTaken ? addressOf(url) : hostOfUrl(url), false));
     member.listedUrl ??= url;
     return member;
   }
@@ -278,15 +279,17 @@ class Roll {
   ownerOfFile(file: ReadFile): KnownMember | undefined {
     const { name, port, metrics, directory, settings, certificates } = file;
     if (port) {
-      const host = hostOf(port.url);
+      const host = hostOfUrl(port.url);
       const known = this.members.filter(
-        each => hostOf(peerUrlOf(each) ?? flagOf(each, 'advertise-client-urls')) === host,
+        each => hostOfUrl(peerUrlOf(each) ?? memberFlag(each, 'advertise-client-urls')) === host,
       );
       const endpoint = name.split(' ')[0] ?? '';
       const listed =
         this.asked.get(endpoint) ??
         onlyOne(
-          this.members.filter(each => (each.listed?.clientUrl ?? flagOf(each, 'advertise-client-urls')) === endpoint),
+          this.members.filter(
+            each => (each.listed?.clientUrl ?? memberFlag(each, 'advertise-client-urls')) === endpoint,
+          ),
         );
       return listed ?? (known.length === 1 && !known[0]?.answer ? known[0] : this.named(endpoint, false));
     }
@@ -311,7 +314,7 @@ class Roll {
       .flatMap(({ directory }) => (typeof directory?.database === 'object' ? directory.database.members : []));
     this.identifyDirectories(stored);
     for (const { id, name, peerUrls } of stored) {
-      const url = withoutUsers(peerUrls[0] ?? '');
+      const url = withoutUrlCredentials(peerUrls[0] ?? '');
       const member = this.withId(id.toString(16)) ?? (name ? this.named(name) : this.at(url));
       member.listedUrl ??= url;
       member.ids.add(id.toString(16));

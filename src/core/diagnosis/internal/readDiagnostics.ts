@@ -6,8 +6,8 @@ import type { MemberMetrics } from '../../health/memberMetrics';
 import { readMemberMetrics } from '../../health/readMemberMetrics';
 import type { NodeProfile } from '../../nodes/nodeProfile';
 import { type FoundCertificate, readCertificates } from '../certificateFile';
-import type { DiagnosticFile, UnreadReason } from '../diagnosticFile';
-import { type Evidence, factIn } from '../evidence';
+import type { DiagnosticFile, UnreadDiagnosticReason } from '../diagnosticFile';
+import { type Evidence, evidenceWithoutLine } from '../evidence';
 import type { Inquiry } from '../liveAnswer';
 import type { DataDirectory } from '../memberDirectory';
 import type { MemberRun } from '../memberRun';
@@ -52,7 +52,7 @@ export interface ReadFile {
 
 export interface UnreadFile {
   readonly name: string;
-  readonly reason: UnreadReason;
+  readonly reason: UnreadDiagnosticReason;
   readonly error?: unknown;
 }
 
@@ -118,7 +118,7 @@ function withoutApplications({ files, unread }: ReadDiagnostics): ReadDiagnostic
   };
 }
 
-type Omit = (reason: UnreadReason, error?: unknown) => readonly [];
+type Omit = (reason: UnreadDiagnosticReason, error?: unknown) => readonly [];
 
 async function readFile(
   file: DiagnosticFile,
@@ -140,7 +140,7 @@ async function readFile(
     case 'inquiry':
       return [{ ...empty, inquiry: file.inquiry }];
     case 'silentHost':
-      return [{ ...empty, silence: factIn(file.name, file.message) }];
+      return [{ ...empty, silence: evidenceWithoutLine(file.name, file.message) }];
     case 'unread':
       return omit(file.reason, file.error);
   }

@@ -6,7 +6,7 @@
  */
 
 import { withSignal } from '../../base/abortSignals';
-import { digestOf } from '../../base/checksums';
+import { digestOfValue } from '../../base/checksums';
 import { Emitter } from '../../base/emitter';
 import { EtcdscopeError, hasCode, throwUnless } from '../../base/errors';
 import { type KeyValue, laterRevision } from '../../base/keyValue';
@@ -195,7 +195,7 @@ export class ClusterHistory {
     }
     if (latest) {
       const { key, modRevision: revision, value } = latest;
-      this.witness = { memberId, key: new Uint8Array(key), revision, digest: digestOf(value) };
+      this.witness = { memberId, key: new Uint8Array(key), revision, digest: digestOfValue(value) };
     }
   }
 
@@ -265,7 +265,7 @@ async function contradicts(ask: Send, { memberId, key, revision, digest }: Witne
   try {
     const { header, keyValues } = await ask(rangeMethod, { key, revision });
     const [found] = keyValues;
-    return header.memberId === memberId && (found?.modRevision !== revision || digestOf(found.value) !== digest);
+    return header.memberId === memberId && (found?.modRevision !== revision || digestOfValue(found.value) !== digest);
   } catch (error) {
     throwUnless(error, 'revision.compacted', 'auth.permissionDenied');
     return false;

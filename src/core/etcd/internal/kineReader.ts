@@ -21,10 +21,9 @@ import {
 import { firstNotBefore } from '../../base/collections';
 import { Limiter } from '../../base/concurrency';
 import { EtcdscopeError, hasCode } from '../../base/errors';
-import { type KeyRange, prefixEnd } from '../../base/keyRange';
+import { isBeforeRangeEnd, type KeyRange, prefixEnd } from '../../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
-import { isBeforeRangeEnd } from '../../keyspace/spans';
 
 const root = bytesFromText('/');
 /** kine creates this key when it starts. */

@@ -1,8 +1,7 @@
 import { isOutage } from '../../base/errors';
-import { prefixRange } from '../../base/keyRange';
+import { isInRange, prefixRange } from '../../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
 import { pause } from '../../base/timers';
-import { isInRange } from '../../keyspace/spans';
 import { EtcdStore } from '../etcdStore';
 import type { WatchOptions, WatchUpdate } from '../watchKeys';
 import { asInEtcd, directoryAround, KineReader } from './kineReader';

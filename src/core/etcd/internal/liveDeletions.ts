@@ -4,7 +4,7 @@ import { hasCode } from '../../base/errors';
 import { prefixRange } from '../../base/keyRange';
 import type { Deletion, Deletions, DeletionsOptions } from '../../keyspace/deletedKeys';
 import { oldestRevision } from '../../keyspace/oldestRevision';
-import { maxPastRevisions } from '../../keyspace/writeHistory';
+import { maxPastRevisions } from '../../keyspace/replayLimits';
 import { type PastSource, readEvents } from './pastEvents';
 
 /** The maximum number of keys to remember, the last deleted ones. */

@@ -1,10 +1,12 @@
 import { emptyBytes, latin1FromBytes } from '../../base/bytes';
 import { prefixRange } from '../../base/keyRange';
 import { laterRevision } from '../../base/keyValue';
-import { clipSpansToRange, readRangesInBatches, unitedSpans } from '../../keyspace/limitedReader';
+import { readRangesInBatches } from '../../keyspace/limitedReader';
 import { oldestRevision } from '../../keyspace/oldestRevision';
+import { maxPastRevisions } from '../../keyspace/replayLimits';
 import type { Span } from '../../keyspace/spans';
-import { maxPastRevisions, type ReadWrites, type Write, type WriteSpan } from '../../keyspace/writeHistory';
+import { clipSpansToRange, unitedSpans } from '../../keyspace/spans';
+import type { HistoryWrite, ReadWrites, WriteSpan } from '../../keyspace/writeHistory';
 import type { WatchEvent } from '../watchKeys';
 import { type PastSource, readEvents } from './pastEvents';
 
@@ -15,7 +17,7 @@ const progressStep = 1000n;
 export async function liveWrites(
   source: PastSource,
   { prefix = emptyBytes, signal, progress, within, ...asked }: WriteSpan,
-  take: (write: Write) => void,
+  take: (write: HistoryWrite) => void,
 ): Promise<ReadWrites> {
   const range = prefixRange(prefix);
   const { revision } = await source.range({ key: range.key, countOnly: true }, { signal });
@@ -80,7 +82,7 @@ async function joinSpans(
   return skipped.size > 0 ? unitedSpans([...spans, ...gaps.filter(gap => !skipped.has(gap))]) : undefined;
 }
 
-function classifyEvent({ type, createRevision, modRevision }: WatchEvent): Write['action'] {
+function classifyEvent({ type, createRevision, modRevision }: WatchEvent): HistoryWrite['action'] {
   if (type === 'delete') {
     return 'deleted';
   }

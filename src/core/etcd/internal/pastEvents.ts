@@ -3,10 +3,9 @@
 import { emptyBytes } from '../../base/bytes';
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../../base/errors';
 import { yieldIfDue } from '../../base/eventLoop';
-import { type KeyRange, prefixRange } from '../../base/keyRange';
+import { isInRange, type KeyRange, prefixRange } from '../../base/keyRange';
 import type { CallOptions } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
-import { isInRange } from '../../keyspace/spans';
 import type { WatchEvent, WatchOptions, WatchUpdate } from '../watchKeys';
 
 export interface PastRange extends KeyRange, Pick<WatchOptions, 'within'> {

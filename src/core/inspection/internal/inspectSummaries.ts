@@ -1,13 +1,13 @@
 import { emptyBytes } from '../../base/bytes';
 import { yieldIfDue } from '../../base/eventLoop';
 import type { KeyValue } from '../../base/keyValue';
-import type { Summary } from '../../keyspace/cachedPage';
+import type { CachedSummary } from '../../keyspace/cachedPage';
 import type { KeyCache, Summarizer } from '../../keyspace/keyCache';
 import { isIncompleteAt, type KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { readCached } from '../../keyspace/readCached';
-import { disjointSpans } from '../../keyspace/walkValues';
+import { disjointSpans } from '../../keyspace/spans';
 import { isEncryptedAtRest } from '../../kubernetes/atRestLabel';
-import { type Collector, type Inspection, inspectValues, type ReadOptions, withPlaintext } from '../inspect';
+import { type Collector, type Inspection, type InspectionReadOptions, inspectValues, withPlaintext } from '../inspect';
 import { ValueMapper } from '../valueMapper';
 import type { TaskOrder } from '../valueTask';
 
@@ -19,17 +19,17 @@ export interface SummaryCollector extends Pick<Collector, 'takesAnyOrder'> {
   /** The cache key of its summaries, within one connection. */
   readonly name: string;
   /** Summarizes a value. The result must depend only on the arguments, which are those of {@link Collector.add}. */
-  summarize(keyValue: KeyValue, plaintext: Uint8Array | undefined): Summary;
+  summarize(keyValue: KeyValue, plaintext: Uint8Array | undefined): CachedSummary;
   /** Does the same as `summarize` in other threads. See `ValueWork`. */
-  readonly order?: TaskOrder<Summary>;
+  readonly order?: TaskOrder<CachedSummary>;
   /**
    * Adds a summary to the result.
    * @param key Valid only during the call.
    */
-  add(key: Uint8Array, summary: Summary): void;
+  add(key: Uint8Array, summary: CachedSummary): void;
 }
 
-export interface SummaryOptions extends ReadOptions {
+export interface SummaryOptions extends InspectionReadOptions {
   /**
    * The cache of earlier inspections of the same live cluster. With it, only the values that have changed since are
    * transferred.
@@ -53,7 +53,7 @@ export async function inspectSummaries(
   const { decrypt } = options;
   const summarize = withPlaintext(decrypt, (keyValue, plaintext) => collector.summarize(keyValue, plaintext));
   if (!kept || options.revision !== undefined) {
-    const add = (key: Uint8Array, summary: Summary) => collector.add(key, summary);
+    const add = (key: Uint8Array, summary: CachedSummary) => collector.add(key, summary);
     return inspectValues(reader, { summarize, order, add, takesAnyOrder }, options);
   }
   const mapper = new ValueMapper({ summarize, order });
@@ -72,7 +72,7 @@ export async function inspectSummaries(
 async function inspectCached(
   reader: KeyspaceReader,
   collector: SummaryCollector,
-  options: ReadOptions & { readonly kept: KeyCache; readonly summarizer: Summarizer },
+  options: InspectionReadOptions & { readonly kept: KeyCache; readonly summarizer: Summarizer },
 ): Promise<Inspection> {
   const { prefixes = [emptyBytes], signal, onProgress, kept, summarizer } = options;
   let added = 0;
@@ -82,7 +82,7 @@ async function inspectCached(
     summarizer,
   })) {
     for (const { key, summary } of step.keys ?? step.page.keys()) {
-      collector.add(key, summary as Summary);
+      collector.add(key, summary as CachedSummary);
       if (++added % keysOfTurn === 0) {
         await yieldIfDue();
       }

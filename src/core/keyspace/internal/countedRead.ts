@@ -1,9 +1,10 @@
 import { compareBytes } from '../../base/bytes';
 import { EtcdscopeError, throwIfAborted } from '../../base/errors';
+import { isBeforeRangeEnd } from '../../base/keyRange';
 import type { KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { readRangesInBatches } from '../limitedReader';
-import { type CountedSpan, isBeforeRangeEnd, type Span } from '../spans';
+import type { CountedSpan, Span } from '../spans';
 
 /** The reader, revision and signal that all calls of one listing or walk share. */
 export interface ReadContext {

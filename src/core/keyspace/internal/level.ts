@@ -2,9 +2,9 @@
 
 import { equalBytes, startsWithBytes } from '../../base/bytes';
 import { EtcdscopeError } from '../../base/errors';
-import { nextKey, prefixEnd } from '../../base/keyRange';
+import { nextKey, prefixEnd, reachesRangeEnd } from '../../base/keyRange';
 import { childOfKey, type Level, type LevelChild, type LevelCursor, type Part } from '../levelChild';
-import { reachesRangeEnd, type Span } from '../spans';
+import type { Span } from '../spans';
 
 /** Parts with up to this many keys are read at once instead of split. */
 export const alwaysRead = 64;

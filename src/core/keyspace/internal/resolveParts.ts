@@ -6,7 +6,7 @@ import { EtcdscopeError } from '../../base/errors';
 import type { RangeResult } from '../../base/keyValue';
 import { maxRangesTogether } from '../keyspaceReader';
 import { childOfKey, type Level, type LevelChild, type Part } from '../levelChild';
-import { cutBetweenNames, cutSpan, fanBoundaries, type Span } from '../spans';
+import { cutBetweenNames, cutSpan, type Span, spanBoundariesByByte } from '../spans';
 import { type CountedRead, type ReadContext, readCounted } from './countedRead';
 import { alwaysRead, endOfChild, groupKeys, isPart } from './level';
 
@@ -87,7 +87,7 @@ function firstBoundaries(level: Level, likelyDirectories: readonly string[]): re
     .map(name => childOfKey(level, below(name), 0))
     .filter(({ isLeaf }) => !isLeaf)
     .map(endOfChild);
-  const fan = [...fanBoundaries(level.prefix)];
+  const fan = [...spanBoundariesByByte(level.prefix)];
   const starts = fan.length + ends.length < maxRangesTogether ? fan : letters.map(below);
   return [...starts, ...ends].slice(0, maxRangesTogether - 1).sort(compareBytes);
 }

@@ -13,7 +13,7 @@ import { fetchMetrics } from '../../health/fetchMetrics';
 import { defaultQuota } from '../../health/memberSpace';
 import { prometheusSamples } from '../../health/prometheusText';
 import { statusAlarms } from '../../health/statusAlarms';
-import type { QuotaWarning } from '../plan';
+import type { PlanQuotaWarning } from '../plan';
 
 /** The state of a save at one moment. Sizes are in bytes. */
 export interface SaveSample {
@@ -57,7 +57,7 @@ interface GuardOptions {
 
 /** Watches the size of a member's database while it sends a snapshot. */
 export class QuotaGuard {
-  warning: QuotaWarning | undefined;
+  warning: PlanQuotaWarning | undefined;
   /** Set once it has stopped the save. */
   reason: EtcdscopeError | undefined;
   private readonly stopping = new AbortController();

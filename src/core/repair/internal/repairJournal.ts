@@ -7,8 +7,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { count, flag, list, oneOf, optional, record, text } from '../../base/shape';
 import { distributions } from '../../nodes/distributions';
 import { systems } from '../../nodes/nodeSetup';
-import { canCarryOut, type EarlierRepair } from '../earlierRepair';
-import { listNodes, planParts, type RepairPlan, repairKinds } from '../repairPlan';
+import { canCarryOutRepair, type EarlierRepair } from '../earlierRepair';
+import { listRepairNodes, planParts, type RepairPlan, repairKinds } from '../repairPlan';
 
 /**
  * The name of a part is written before that part begins. A number counts the steps that are done: alone, the final
@@ -51,7 +51,7 @@ export function parseJournal(content: string): RepairJournal | undefined {
   const [host = '', json = '', ...marks] = content.trimEnd().split('\n');
   try {
     const plan: RepairPlan = JSON.parse(json, (name, value) => (name === 'minRevision' ? BigInt(value) : value));
-    return planShape(plan) && canCarryOut(plan) ? { host, plan, marks } : undefined;
+    return planShape(plan) && canCarryOutRepair(plan) ? { host, plan, marks } : undefined;
   } catch {
     // A driver throws for a step with the wrong fields.
     return undefined;
@@ -76,7 +76,7 @@ export function findEarlierRepair(journals: ReadonlyMap<string, RepairJournal>):
     marks.reduce((max, mark) => Math.max(max, Number(pattern.exec(mark)?.[1] ?? 0)), 0);
   const finalStepsDone = countSteps(/^(\d+)$/);
   const reversibleStepsDone = countSteps(/^reversible-(\d+)$/);
-  const missing = [...listNodes(plan).keys()].filter(host => !hosts.has(host));
+  const missing = [...listRepairNodes(plan).keys()].filter(host => !hosts.has(host));
   return {
     plan,
     hosts,

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { EtcdscopeError } from '../../base/errors';
 import { readDatabaseLayout } from '../databaseLayout';
 import type { DigestState } from '../snapshotDigest';
-import { databaseSize, digestBytes, hasDigest, sectorBytes } from '../snapshotDigest';
+import { digestBytes, hasDigest, sectorBytes, sizeWithoutDigest } from '../snapshotDigest';
 import { readInto, readUpTo } from './pages/fileReads';
 
 export interface DigestCheck {
@@ -28,13 +28,13 @@ export function* checkDigest(file: number, fileSize: number): Generator<number, 
   if (rest === 0) {
     return { digest: 'absent', extraBytes: 0 };
   }
-  const { highWater, pageSize } = readDatabaseLayout(file, databaseSize(fileSize));
+  const { highWater, pageSize } = readDatabaseLayout(file, sizeWithoutDigest(fileSize));
   const databaseEnd = highWater * pageSize;
   const isFollowed = databaseEnd + digestBytes < fileSize;
   if (!isFollowed && !hasDigest(fileSize)) {
     return { digest: 'absent', extraBytes: databaseEnd < fileSize ? rest : 0 };
   }
-  const size = isFollowed ? databaseEnd : databaseSize(fileSize);
+  const size = isFollowed ? databaseEnd : sizeWithoutDigest(fileSize);
   const hash = createHash('sha256');
   yield* readIntoHash(hash, file, 0, size);
   if (
@@ -49,9 +49,9 @@ export function* checkDigest(file: number, fileSize: number): Generator<number, 
     return { digest: 'absent', extraBytes: rest };
   }
   if (isFollowed) {
-    yield* readIntoHash(hash, file, size, databaseSize(fileSize));
+    yield* readIntoHash(hash, file, size, sizeWithoutDigest(fileSize));
   }
-  const isRight = hash.digest().equals(readUpTo(file, databaseSize(fileSize), digestBytes));
+  const isRight = hash.digest().equals(readUpTo(file, sizeWithoutDigest(fileSize), digestBytes));
   return { digest: isRight ? 'right' : 'wrong', extraBytes: 0 };
 }
 

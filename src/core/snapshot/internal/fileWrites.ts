@@ -1,7 +1,7 @@
 import { emptyBytes, latin1FromBytes, startsWithBytes } from '../../base/bytes';
 import { yieldIfDue } from '../../base/eventLoop';
 import type { Span } from '../../keyspace/spans';
-import type { ReadWrites, Write, WriteSpan } from '../../keyspace/writeHistory';
+import type { HistoryWrite, ReadWrites, WriteSpan } from '../../keyspace/writeHistory';
 import type { KeyIndex } from './keyIndex/keyIndex';
 
 interface RowSource {
@@ -30,7 +30,7 @@ const rowsAStep = 128;
 export async function fileWrites(
   source: RowSource,
   { prefix = emptyBytes, progress, within, ...asked }: WriteSpan,
-  take: (write: Write) => void,
+  take: (write: HistoryWrite) => void,
 ): Promise<ReadWrites> {
   const { index } = source;
   const { revision, compactRevision } = index.data;
@@ -109,10 +109,10 @@ function linkRows({ keys }: KeyIndex): { readonly places: Uint32Array; readonly 
   return { places, earlier };
 }
 
-class RowWrite implements Write {
+class RowWrite implements HistoryWrite {
   readonly key: Uint8Array;
   readonly id: string;
-  readonly action: Write['action'];
+  readonly action: HistoryWrite['action'];
 
   constructor(
     private readonly source: RowSource,

@@ -5,7 +5,7 @@ import { type CallOptions, type KeyValue, noValue, type RangeRequest, type Range
 import type { Deletion, Deletions } from '../../keyspace/deletedKeys';
 import { type KeyspaceReader, maxRangesTogether } from '../../keyspace/keyspaceReader';
 import type { HistoryReader, KeyHistory, KeyRevision } from '../../keyspace/liveHistory';
-import type { ReadWrites, Write, WriteSpan } from '../../keyspace/writeHistory';
+import type { HistoryWrite, ReadWrites, WriteSpan } from '../../keyspace/writeHistory';
 import { registryPrefixes } from '../../kubernetes/registryPath';
 import { fileWrites } from './fileWrites';
 import type { KeyIndex } from './keyIndex/keyIndex';
@@ -276,7 +276,7 @@ export abstract class IndexedStore implements KeyspaceReader, HistoryReader {
   }
 
   /** See `WriteHistory`. */
-  readWrites(span: WriteSpan, take: (write: Write) => void): Promise<ReadWrites> {
+  readWrites(span: WriteSpan, take: (write: HistoryWrite) => void): Promise<ReadWrites> {
     const source = {
       index: this.index,
       valueOf: (row: number) => this.records.value(row),

@@ -2,7 +2,7 @@
 
 import { joinBytes } from '../../base/bytes';
 import { ProblemError } from '../../kubernetes/decodingProblem';
-import { readFields, WireReader, wireType } from '../../kubernetes/wireReader';
+import { readWireFields, WireReader, wireType } from '../../kubernetes/wireReader';
 
 interface ProtobufField {
   readonly number: number;
@@ -21,7 +21,7 @@ const maxFields = 10_000;
 export function protobufFields(message: Uint8Array): readonly ProtobufField[] | undefined {
   const fields: ProtobufField[] = [];
   const reader = new WireReader(message);
-  const isWhole = readFields(reader, 0, message.length, tag => {
+  const isWhole = readWireFields(reader, 0, message.length, tag => {
     if (fields.length === maxFields) {
       throw new ProblemError('tooLarge', reader.position);
     }

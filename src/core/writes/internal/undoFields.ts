@@ -7,19 +7,20 @@ import { hasSameDesiredState } from '../../kubernetes/omittedFields';
 import { renderJson } from '../../kubernetes/renderValue';
 import { encodeEditInThread, validateInThread } from '../../kubernetes/textThread';
 import { kubernetesTime, withManager } from '../../kubernetes/withManager';
-import type { Rebase } from '../changePlan';
-import { findLifecycleChange, ignoringStatus, kubernetesObject } from '../concurrentChanges';
+import type { ChangeRebase } from '../changePlan';
+import { kubernetesObject, rebaseIgnoringStatus } from '../concurrentChanges';
+import { findLifecycleChange } from '../lifecycleChange';
 import { changedValue, type ValueCodec } from '../valueCodec';
 
 /**
  * Returns the rule by which Undo treats objects that others have written since: it takes back its own fields, and keeps
  * all other changes. An object that was created is deleted only if at most its status has changed.
  */
-export function undoingFields(codec: ValueCodec): Rebase {
+export function undoingFields(codec: ValueCodec): ChangeRebase {
   return async (change, current) => {
     const { key, before: written, value: former } = change;
     if (!written || !former) {
-      return ignoringStatus(codec)(change, current);
+      return rebaseIgnoringStatus(codec)(change, current);
     }
     if (written.lease !== current.lease) {
       return undefined;

@@ -9,13 +9,12 @@
 import { knownRegistries } from '#capabilities/knownRegistries';
 import { bytesFromText, compareBytes, concatBytes, startsWithBytes } from '#core/base/bytes';
 import { throwUnless } from '#core/base/errors';
-import { type KeyRange, nextKey, prefixRange } from '#core/base/keyRange';
+import { isInRange, type KeyRange, nextKey, prefixRange } from '#core/base/keyRange';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import type { LevelChild } from '#core/keyspace/levelChild';
 import { readRangesInBatches } from '#core/keyspace/limitedReader';
 import type { LevelPage } from '#core/keyspace/listLevel';
-import { isInRange } from '#core/keyspace/spans';
 import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
 import type { ConnectionTree } from '../connectionTree';
 import { maxRowsOfLevel, rowsOfChildren } from '../levelPages';

@@ -1,6 +1,6 @@
 import { emptyBytes, equalBytes } from '#core/base/bytes';
-import { endOfKeyspace, prefixEnd, prefixRange } from '#core/base/keyRange';
-import { isBeforeRangeEnd, type Span } from '#core/keyspace/spans';
+import { endOfKeyspace, isBeforeRangeEnd, prefixEnd, prefixRange } from '#core/base/keyRange';
+import type { Span } from '#core/keyspace/spans';
 import type { KeyNode, LoadedLevel } from '../treeNode';
 import { exists } from '../treeNode';
 

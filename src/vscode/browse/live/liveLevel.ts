@@ -7,7 +7,7 @@ import { detailsOfPlainKey, type ObjectDetails, openDetails } from '#capabilitie
 import { compareBytes, emptyBytes } from '#core/base/bytes';
 import { nextKey } from '#core/base/keyRange';
 import type { KeyValue } from '#core/base/keyValue';
-import { type Freshness, LiveRows } from '#core/etcd/liveRows';
+import { LiveRows, type RowsFreshness } from '#core/etcd/liveRows';
 import type { Watchable } from '#core/etcd/watchKeys';
 import { keyText } from '#core/keyspace/keyText';
 import { childOfKey, chooseLevel, type LevelChild } from '#core/keyspace/levelChild';
@@ -80,7 +80,7 @@ export class LiveLevel {
     this.live.onDidChange(() => options.changed());
   }
 
-  get freshness(): Freshness {
+  get freshness(): RowsFreshness {
     return this.live.freshness;
   }
 

@@ -7,7 +7,7 @@ import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues'
 import type { Disposable } from '#core/base/disposable';
 import { isEtcdscopeError, isOutage } from '#core/base/errors';
 import type { EtcdReader } from '#core/etcd/etcdReader';
-import type { Freshness } from '#core/etcd/liveRows';
+import type { RowsFreshness } from '#core/etcd/liveRows';
 import type { PlaintextFindings } from '../../shared/atRest/plaintextSecrets';
 import { hasPage } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';
@@ -213,7 +213,7 @@ export class LiveTree implements Disposable {
     this.logProblemOnce(live.freshness);
   }
 
-  private logProblemOnce(freshness: Freshness): void {
+  private logProblemOnce(freshness: RowsFreshness): void {
     if (freshness.kind !== 'stale' || freshness.error === undefined || isOutage(freshness.error)) {
       return;
     }

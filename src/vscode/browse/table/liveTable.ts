@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { currentStore } from '#capabilities/source';
 import { DisposableOwner } from '#core/base/disposable';
-import { type Freshness, LiveRows, type RowChange } from '#core/etcd/liveRows';
+import { LiveRows, type RowChange, type RowsFreshness } from '#core/etcd/liveRows';
 import { type Cell, cellText, formatKubectlDuration } from '#core/kubernetes/tableCells';
 import { noneCell } from '#core/kubernetes/tableLayout';
 import type { Step, TableColumnView, TableRowsView, TableRowView, TableSort } from '#protocol/tableMessages';
@@ -70,7 +70,7 @@ export class LiveTable extends DisposableOwner {
     });
   }
 
-  get freshness(): Freshness {
+  get freshness(): RowsFreshness {
     return this.live.freshness;
   }
 

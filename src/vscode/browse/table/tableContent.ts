@@ -14,7 +14,7 @@ import type { ValueBudget } from '#core/etcd/watchKeys';
 import type { ObjectCells } from '#core/inspection/objectCells';
 import { keyText } from '#core/keyspace/keyText';
 import { findLockName } from '#core/keyspace/locks';
-import { commonParts } from '#core/keyspace/readableKeyspace';
+import { commonReadableParts } from '#core/keyspace/readableKeyspace';
 import type { Span } from '#core/keyspace/spans';
 import { type EtcdPrefixes, registryOfKey } from '#core/kubernetes/registryPath';
 import type { ProblemState, TableSort } from '#protocol/tableMessages';
@@ -67,7 +67,7 @@ export async function openTableContent(source: Source, prefix: Uint8Array, conte
     place && !currentStore(source) ? findAgeTime(source, source.reader, context) : undefined,
   ]);
   const range = prefixRange(prefix);
-  const readable = commonParts(range, [parts]);
+  const readable = commonReadableParts(range, [parts]);
   return { ...format, source, prefix, place, spans: readable?.length ? readable : [range], time };
 }
 

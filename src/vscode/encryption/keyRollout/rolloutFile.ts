@@ -4,10 +4,10 @@ import { EtcdscopeError } from '#core/base/errors';
 import {
   type EncryptionConfiguration,
   type EncryptionProvider,
-  hasKey,
   keyNamesOf,
+  providerHasKey,
 } from '#core/encryption/encryptionConfiguration';
-import { namesOfKey, rolloutStage } from '#core/encryption/rolloutStage';
+import { namesOfRolloutKey, rolloutStage } from '#core/encryption/rolloutStage';
 import type { Rollout } from './rolloutMemory';
 
 /**
@@ -24,8 +24,8 @@ export async function readRolloutFile({
   if (stage === undefined) {
     throw new EtcdscopeError('encryption.keyMissing', { keyName, reason: 'notInFile' });
   }
-  const newKeys = namesOfKey(configuration, keyName);
-  const isNew = (provider: EncryptionProvider) => newKeys.some(name => hasKey(provider, name));
+  const newKeys = namesOfRolloutKey(configuration, keyName);
+  const isNew = (provider: EncryptionProvider) => newKeys.some(name => providerHasKey(provider, name));
   const entries = configuration.entries.filter(({ providers }) => providers.some(isNew));
   const names = entries.map(({ providers }) => providers.flatMap(keyNamesOf).filter(name => newKeys.includes(name)));
   if (names.some(({ length }) => length > 1)) {

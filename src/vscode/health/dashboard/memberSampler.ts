@@ -1,7 +1,7 @@
 import { memberKey, memberName } from '#capabilities/health/index';
 import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
 import type { Histogram } from '#core/health/histogram';
-import { quantile, subtractHistograms } from '#core/health/histogram';
+import { histogramQuantile, subtractHistograms } from '#core/health/histogram';
 import type { MemberMetrics } from '#core/health/memberMetrics';
 import { memberSpaceOf } from '#core/health/memberSpace';
 import { maxMembers, type SampleValues, type SampleView } from '#report/membersView';
@@ -151,7 +151,7 @@ function between(later: Histogram | undefined, earlier: Histogram | undefined): 
  * Returns a percentile in milliseconds. Of several histograms it is the highest, because the slowest peer matters most.
  */
 function worst(histograms: readonly (Histogram | undefined)[], share: number): number | null {
-  const seconds = histograms.flatMap(histogram => (histogram && quantile(histogram, share)) ?? []);
+  const seconds = histograms.flatMap(histogram => (histogram && histogramQuantile(histogram, share)) ?? []);
   return seconds.length === 0 ? null : Math.max(...seconds) * 1000;
 }
 

@@ -3,7 +3,7 @@ import { firstNotBefore } from '#core/base/collections';
 import type { Disposable } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 import { type EtcdscopeError, hasCode, throwIfUnexpected } from '#core/base/errors';
-import type { FoundValue, SearchValuesOptions, ValuesProgress } from '#core/inspection/searchValues';
+import type { FoundValue, SearchValuesOptions, SearchValuesProgress } from '#core/inspection/searchValues';
 import type { ValueQuery } from '#core/kubernetes/valueQuery';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 
@@ -30,7 +30,7 @@ export class ValueSearch implements Disposable {
   private readonly controller = new AbortController();
   private readonly values: FoundValue[] = [];
   private currentState: SearchState = { kind: 'running' };
-  private currentProgress: ValuesProgress | undefined;
+  private currentProgress: SearchValuesProgress | undefined;
   private updatedAt = 0;
 
   readonly onDidChange = this.changes.event;
@@ -54,7 +54,7 @@ export class ValueSearch implements Disposable {
     return this.currentState;
   }
 
-  get progress(): ValuesProgress | undefined {
+  get progress(): SearchValuesProgress | undefined {
     return this.currentProgress;
   }
 
@@ -73,7 +73,7 @@ export class ValueSearch implements Disposable {
   /** Never rejects: a failure is reported in {@link state}. */
   async run(search: (options: SearchValuesOptions) => AsyncIterable<FoundValue>): Promise<void> {
     const { signal } = this.controller;
-    const onProgress = (progress: ValuesProgress) => {
+    const onProgress = (progress: SearchValuesProgress) => {
       this.currentProgress = progress;
       this.updateSoon();
     };

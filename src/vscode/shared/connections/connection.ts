@@ -2,7 +2,7 @@ import type { Source } from '#capabilities/source';
 import type { Disposable } from '#core/base/disposable';
 import type { Event } from '#core/base/emitter';
 import type { EtcdscopeError } from '#core/base/errors';
-import type { ClusterCondition } from '#core/health/quorum';
+import type { ClusterCondition } from '#core/health/clusterCondition';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { prefixRange } from '#core/base/keyRange';
-import { settleAsFact } from '#core/health/healthFacts';
+import { settleAsFact } from '#core/health/fact';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { commands } from '#manifest/commands';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';

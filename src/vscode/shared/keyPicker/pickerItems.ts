@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText, equalBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
-import { delimiterAtEnd, delimitersFrom, parentOf } from '#core/keyspace/delimiters';
+import { delimiterAtEnd, delimitersFrom, parentByDelimiter } from '#core/keyspace/delimiters';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import type { LevelChild } from '#core/keyspace/levelChild';
@@ -46,7 +46,7 @@ export async function listCompletions(
   const { children, next } = await listLevel(reader, typed, { delimiter, limit: maxOffered, signal });
   const delimiters = delimitersFrom(delimiter);
   const isAtEnd = delimiterAtEnd(typed, delimiters) !== undefined;
-  const parent = isAtEnd ? typed : parentOf(typed, delimiters);
+  const parent = isAtEnd ? typed : parentByDelimiter(typed, delimiters);
   const items = children.map(child => itemOfChild(child, parent, reader.etcdPrefixes));
   if (text !== '' && (parent.length === 0 || children.length === 0)) {
     // A search finds the keys among them.

@@ -7,7 +7,7 @@ import { RawFilter } from '#core/inspection/rawFilter';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { MessageTypeOf } from '#core/kubernetes/messageType';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { pagesBelow, readPages } from '#core/writes/keyPages';
+import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
 import type { CopyRewrite } from '#core/writes/moveKeys';
 import type { RewriteRequest } from '#core/writes/rewriteValues';
 import { type Excerpt, excerptsOf } from './excerpts';
@@ -101,7 +101,7 @@ export async function planReplacements(
       values.push({ key, places: result.replacements.length, excerpts: excerptsOf(result) });
     }
   };
-  for await (const page of prefix ? pagesBelow(reader, prefix, options) : readPages(reader, wanted, options)) {
+  for await (const page of prefix ? keyPagesBelow(reader, prefix, options) : readKeyPages(reader, wanted, options)) {
     for (const keyValue of page) {
       await yieldIfDue();
       const result = isConcerned(keyValue.key) ? await replacer.replace(keyValue) : undefined;
@@ -193,7 +193,7 @@ export async function withoutInvalid(
   const partly = planned.keys.filter(({ key }) => typeof chosen.get(hexFromBytes(key)) === 'object');
   const leftOut = new Map(chosen);
   const invalid: Uint8Array[] = [];
-  for await (const page of readPages(reader, partly, {})) {
+  for await (const page of readKeyPages(reader, partly, {})) {
     for (const keyValue of page) {
       const { key } = keyValue;
       if ((await replacer.replace(keyValue, wantedIn(chosen, key))) === 'refused') {

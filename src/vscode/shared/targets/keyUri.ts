@@ -3,7 +3,7 @@ import { presentItems } from '#core/base/collections';
 import type { Disposable } from '#core/base/disposable';
 import { EtcdscopeError } from '#core/base/errors';
 import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '#core/keyspace/keyPath';
-import type { ShownEntry } from '#core/kubernetes/dataEntries';
+import type { ShownDataEntry } from '#core/kubernetes/dataEntries';
 import { keyScheme } from '#manifest/ids';
 import type { KeyTarget, PrefixTarget } from './keyTarget';
 
@@ -17,7 +17,7 @@ export interface DocumentOptions {
   /** Absent for the default format of the value, the only one that can be edited. */
   readonly format?: DocumentFormat | undefined;
   /** Present for the document of one entry of a Secret or a ConfigMap. */
-  readonly entry?: ShownEntry | undefined;
+  readonly entry?: ShownDataEntry | undefined;
 }
 
 /** Maximum length in characters. A byte has at most three in a path; the rest is for markers of empty segments. */

@@ -10,8 +10,8 @@ import { isRecord } from '#core/base/collections';
 import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '#core/base/errors';
 import { fileVersion } from '#core/base/regularFile';
 import { describeChange } from '#core/kubernetes/describeChange';
-import type { SchemaFile } from '#core/kubernetes/messageType';
-import { type MessageType, type MessageTypeOf, matchesPrefix } from '#core/kubernetes/messageType';
+import type { MessageSchemaFile } from '#core/kubernetes/messageType';
+import { type MessageType, type MessageTypeOf, matchesMessagePrefix } from '#core/kubernetes/messageType';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { readSchemaFileInThread } from '#core/kubernetes/textThread';
 import { settings } from '#manifest/ids';
@@ -19,7 +19,7 @@ import { errorSentence } from '#report/errors/errorSentences';
 import { offerCommands, showWarningMessage } from '../dialogs/dialogs';
 
 export interface MessageTypeEntry {
-  /** See `matchesPrefix`. */
+  /** See `matchesMessagePrefix`. */
   readonly prefix: string;
   /** A `.proto` file or a descriptor set, on the machine where the extension runs. */
   readonly file: string;
@@ -30,7 +30,7 @@ export interface MessageTypeEntry {
 const maxEntries = 200;
 
 /** By path. */
-const schemaFiles = new LRUCache<string, SchemaFile>({ max: 16 });
+const schemaFiles = new LRUCache<string, MessageSchemaFile>({ max: 16 });
 
 /** Returns the entries that are complete, the longest prefix first. VS Code marks the others in the settings. */
 export function messageTypeEntries(): readonly MessageTypeEntry[] {
@@ -48,7 +48,7 @@ export function entryOfKey(
   etcdPrefixes: EtcdPrefixes,
   entries = messageTypeEntries(),
 ): MessageTypeEntry | undefined {
-  const entry = entries.find(({ prefix }) => matchesPrefix(key, prefix));
+  const entry = entries.find(({ prefix }) => matchesMessagePrefix(key, prefix));
   return entry && !describeRegistryKey(key, etcdPrefixes) ? entry : undefined;
 }
 
@@ -104,7 +104,7 @@ export async function loadDescribeChange(ofConnection: EtcdPrefixes): Promise<ty
 }
 
 /** Like `readSchemaFile`, but reads a file again only if it has changed, or one of its imports. */
-export async function loadSchemaFile(path: string): Promise<SchemaFile> {
+export async function loadSchemaFile(path: string): Promise<MessageSchemaFile> {
   const kept = schemaFiles.get(path);
   if (kept && kept.versions.join() === (await Promise.all(kept.paths.map(fileVersion))).join()) {
     return kept;

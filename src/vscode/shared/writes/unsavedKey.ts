@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { KeyRange } from '#core/base/keyRange';
-import { isInRange } from '#core/keyspace/spans';
+import { isInRange } from '#core/base/keyRange';
 import { keyScheme } from '#manifest/ids';
 import { quoted } from '#report/keyInput';
 import { showInformationMessage } from '../dialogs/dialogs';

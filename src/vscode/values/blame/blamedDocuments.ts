@@ -17,7 +17,7 @@ import type { KeyValue } from '#core/base/keyValue';
 import { fieldHistory, hasStoredValue, storedPathOf } from '#core/kubernetes/fieldHistory';
 import { type FieldLine, fieldLines } from '#core/kubernetes/fieldLines';
 import { fieldAt, type JsonValue } from '#core/kubernetes/json';
-import { valueOfNode } from '#core/kubernetes/textNode';
+import { valueOfTextNode } from '#core/kubernetes/textNode';
 import { readNodesInThread } from '#core/kubernetes/textThread';
 import { findAuditLog } from '../../shared/connections/auditLogSettings';
 import { otherFiles } from '../../shared/connections/connectedSource';
@@ -220,7 +220,7 @@ async function readStatesOfUri(
 
 async function parse(text: string, language: 'yaml' | 'json'): Promise<ParsedFields | undefined> {
   const root = await readNodesInThread(text, language);
-  return root && { language, object: valueOfNode(root), lines: fieldLines(text, root) };
+  return root && { language, object: valueOfTextNode(root), lines: fieldLines(text, root) };
 }
 
 export function blameLine(

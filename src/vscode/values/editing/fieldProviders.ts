@@ -9,11 +9,11 @@ import { type FieldShape, shapeOfKind } from '#core/kubernetes/fieldShapes';
 import type { JsonValue } from '#core/kubernetes/json';
 import { type LinePart, ObjectText } from '#core/kubernetes/objectText';
 import {
-  type Cursor,
   cursorAt,
   maxProposals,
   namedObjectsAt,
   type Proposal,
+  type ProposalCursor,
   proposalsAt,
   scalarText,
   shapeAtCursor,
@@ -65,7 +65,7 @@ export async function provideCompletion(
   return new vscode.CompletionList([...items, ...objects], hasMore);
 }
 
-function itemOf({ label, insertion, field }: Proposal, { place, text, isNew }: Cursor): vscode.CompletionItem {
+function itemOf({ label, insertion, field }: Proposal, { place, text, isNew }: ProposalCursor): vscode.CompletionItem {
   const item = { label: shortened(label), insertText: insertion, range: rangeOf(place) };
   // VS Code filters items by the whole text that they replace, which in JSON includes the quotes.
   const filterText = text.isJson ? `"${label}"` : label;

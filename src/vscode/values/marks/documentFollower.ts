@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { isInRange } from '#core/base/keyRange';
 import type { KeyValue } from '#core/base/keyValue';
 import { readKey } from '#core/keyspace/readKey';
-import { isInRange } from '#core/keyspace/spans';
 import { keyScheme } from '#manifest/ids';
 import type { Connection } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';

@@ -6,7 +6,7 @@ import { hasEncodedData } from '#capabilities/values/shared/documentFormat';
 import { presentItems } from '#core/base/collections';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
 import { type EtcdscopeError, isOutage } from '#core/base/errors';
-import { hasEntries } from '#core/kubernetes/dataEntries';
+import { hasDataEntries } from '#core/kubernetes/dataEntries';
 import { commands } from '#manifest/commands';
 import { keyScheme } from '#manifest/ids';
 import { numberText } from '#report/messageText';
@@ -148,7 +148,7 @@ function lensesOfRevision(connections: Connections, uri: vscode.Uri): readonly v
 function lensesOfData(bases: DocumentStates, document: vscode.TextDocument): readonly vscode.CodeLens[] {
   const { uri } = document;
   const facts = bases.shownBy(uri.toString())?.facts;
-  const isItself = facts?.keyValue !== undefined && hasEntries(facts) && uri.query === '';
+  const isItself = facts?.keyValue !== undefined && hasDataEntries(facts) && uri.query === '';
   const data = isItself ? /^(?: {2,4}"(?:data|binaryData)"|data|binaryData):/m.exec(document.getText()) : null;
   if (!facts || !data) {
     return [];

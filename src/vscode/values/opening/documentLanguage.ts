@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '#core/base/disposable';
 import { type GuessedLanguage, guessLanguage } from '#core/kubernetes/guessLanguage';
-import { maxEntries, type OutlineEntry, outlineOfText } from '#core/kubernetes/textOutline';
+import { maxOutlineEntries, type OutlineEntry, outlineOfText } from '#core/kubernetes/textOutline';
 import { binaryLanguage } from '#manifest/ids';
 import { numberText, shortened } from '#report/messageText';
 import type { DocumentStates } from '../documentStates';
@@ -119,7 +119,8 @@ export function documentSymbols(document: vscode.TextDocument): vscode.DocumentS
 
 function symbolOf(entry: OutlineEntry, document: vscode.TextDocument): vscode.DocumentSymbol {
   const { line, endLine, column, endColumn, kind, value, children } = entry;
-  const name = kind === 'rest' ? l10n.t('Only the first {0} fields are listed', numberText(maxEntries)) : entry.name;
+  const name =
+    kind === 'rest' ? l10n.t('Only the first {0} fields are listed', numberText(maxOutlineEntries)) : entry.name;
   const selection = new vscode.Range(line, column, line, endColumn);
   const range = new vscode.Range(selection.start, document.lineAt(endLine).range.end);
   const detail = kind === 'scalar' && value !== name ? value.slice(0, maxDetail) : '';

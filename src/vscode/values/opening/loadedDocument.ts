@@ -2,7 +2,7 @@ import type { Protection } from '#capabilities/encryption/shared/atRestValues';
 import type { ObjectForm } from '#capabilities/values/shared/documentFormat';
 import type { KeyValue } from '#core/base/keyValue';
 import type { AtRestNames } from '#core/kubernetes/atRestLabel';
-import type { ShownEntry } from '#core/kubernetes/dataEntries';
+import type { ShownDataEntry } from '#core/kubernetes/dataEntries';
 import type { DecodedValue, LayerKind } from '#core/kubernetes/decodedValue';
 import type { binaryLanguage } from '#manifest/ids';
 import type { IdentityMismatch } from '../problems/identityMismatches';
@@ -26,7 +26,7 @@ export interface RenderedValue {
   /** True for plain JSON that is stored on one line, and shown on several. */
   readonly isFormatted?: boolean;
   /** Present if the content is one entry of a Secret or a ConfigMap. */
-  readonly entry?: ShownEntry;
+  readonly entry?: ShownDataEntry;
   /** Specifies if the object's managedFields are in the content; absent for an object that has none. */
   readonly managedFields?: 'hidden' | 'shown';
   readonly format: DecodedValue['format'];

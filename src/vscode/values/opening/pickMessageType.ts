@@ -4,8 +4,8 @@ import * as vscode from 'vscode';
 import { textFromBytes } from '#core/base/bytes';
 import { yieldIfDue } from '#core/base/eventLoop';
 import { measureMessageFit } from '#core/kubernetes/messageFit';
-import type { SchemaFile } from '#core/kubernetes/messageType';
-import { descriptorOf, matchesPrefix, registryOf } from '#core/kubernetes/messageType';
+import type { MessageSchemaFile } from '#core/kubernetes/messageType';
+import { matchesMessagePrefix, messageTypeDescriptor, messageTypeRegistry } from '#core/kubernetes/messageType';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { shortened } from '#report/messageText';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
@@ -83,13 +83,13 @@ async function pickFile(title: string): Promise<string | undefined> {
 async function pickMessage(
   title: string,
   file: string,
-  { schema, messageNames, missingImports }: SchemaFile,
+  { schema, messageNames, missingImports }: MessageSchemaFile,
   content: Uint8Array,
 ): Promise<string | undefined> {
   const items: (vscode.QuickPickItem & { readonly isWhole: boolean })[] = [];
   for (const name of messageNames) {
     await yieldIfDue();
-    const { kind } = measureMessageFit(content, descriptorOf({ name, schema }), registryOf(schema));
+    const { kind } = measureMessageFit(content, messageTypeDescriptor({ name, schema }), messageTypeRegistry(schema));
     if (kind !== 'none') {
       const isWhole = kind === 'whole';
       const description = isWhole ? l10n.t('has all fields of this value') : l10n.t('lacks fields of this value');
@@ -124,7 +124,7 @@ function askPrefix(
       message,
     ),
     validateInput: prefix => {
-      if (!matchesPrefix(key, prefix)) {
+      if (!matchesMessagePrefix(key, prefix)) {
         return l10n.t('The key must begin with the prefix.');
       }
       if (current !== undefined && prefix.length < current.length) {

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { chooseEditMode } from '#capabilities/values/shared/documentFormat';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { invalidJsonAt } from '#core/kubernetes/corruptedValue';
-import { entriesOf, isEditableAsText, type ShownEntry } from '#core/kubernetes/dataEntries';
+import { dataEntriesOf, isEditableAsText, type ShownDataEntry } from '#core/kubernetes/dataEntries';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { guessLanguage } from '#core/kubernetes/guessLanguage';
@@ -14,7 +14,7 @@ import { hasTooManyBrackets } from './manyBrackets';
 import { aboutValue } from './renderDocument';
 
 /** Decides how an entry opens: as text only if an editor can show it without losing a byte. */
-export function shownEntry(name: string, bytes: Uint8Array): ShownEntry {
+export function shownEntry(name: string, bytes: Uint8Array): ShownDataEntry {
   return { name, isBinary: !isEditableAsText(bytes) || hasTooManyBrackets(bytes) };
 }
 
@@ -22,11 +22,11 @@ export function shownEntry(name: string, bytes: Uint8Array): ShownEntry {
 export function renderDataEntry(
   key: Uint8Array,
   decoded: DecodedValue,
-  entry: ShownEntry,
+  entry: ShownDataEntry,
   etcdPrefixes: EtcdPrefixes,
 ): RenderedValue {
   const { name, isBinary } = entry;
-  const bytes = entriesOf(decoded.object).get(name);
+  const bytes = dataEntriesOf(decoded.object).get(name);
   if (!bytes || (!isBinary && shownEntry(name, bytes).isBinary)) {
     const sentence = bytes
       ? l10n.t("The entry '{0}' is not text. Open it again to edit its bytes.", name)

@@ -1,6 +1,6 @@
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { isJsonObject } from '#core/kubernetes/json';
-import { groupOf, placeOfKey } from '#core/kubernetes/objectKinds';
+import { groupOfApiVersion, placeOfKey } from '#core/kubernetes/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
 
 /** A field in which an object disagrees with its key. */
@@ -46,7 +46,7 @@ function typeOf(
   kind: string,
 ): readonly (readonly [IdentityMismatch['what'], string, string])[] {
   if (what === 'customResource') {
-    return [['group', group ?? '', groupOf(apiVersion)]];
+    return [['group', group ?? '', groupOfApiVersion(apiVersion)]];
   }
   return what === 'other' || resource === pluralOf(kind) ? [] : [['kind', resource, kind]];
 }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
-import { findEntry, outlineOfText } from '#core/kubernetes/textOutline';
+import { findOutlineEntry, outlineOfText } from '#core/kubernetes/textOutline';
 import { keyScheme } from '#manifest/ids';
 import { shortened } from '#report/messageText';
 import type { DocumentStates } from '../documentStates';
@@ -44,7 +44,7 @@ function identityDiagnostics(
 ): readonly vscode.Diagnostic[] {
   const outline = outlineOfText(document.getText());
   return mismatches.map(mismatch => {
-    const entry = places[mismatch.what].map(path => findEntry(outline, path)).find(found => found !== undefined);
+    const entry = places[mismatch.what].map(path => findOutlineEntry(outline, path)).find(found => found !== undefined);
     const range = entry
       ? new vscode.Range(entry.line, entry.column, entry.line, document.lineAt(entry.line).range.end.character)
       : document.lineAt(0).range;

@@ -3,7 +3,7 @@ import type { Reference } from '#core/kubernetes/references';
 import {
   type FieldPlace,
   type LocatedReferences,
-  maxLocated,
+  maxReferenceTextLength,
   placeAt,
   referencesAt,
 } from '#core/kubernetes/referencesInText';
@@ -65,7 +65,7 @@ export function parse(
   }
   const text = document.getText();
   const located =
-    text.length > maxLocated ? Promise.resolve(undefined) : findReferencesInThread(text, key, etcdPrefixes);
+    text.length > maxReferenceTextLength ? Promise.resolve(undefined) : findReferencesInThread(text, key, etcdPrefixes);
   parsed.set(document, { version, located });
   return located;
 }

@@ -1,4 +1,4 @@
-import { digestOf } from '#core/base/checksums';
+import { digestOfValue } from '#core/base/checksums';
 import { type KeyValue, withoutBytes } from '#core/base/keyValue';
 import type { Connection } from '../../shared/connections/connection';
 import type { DocumentFacts, LoadedDocument } from '../opening/loadedDocument';
@@ -41,7 +41,7 @@ export interface BaseRevision extends KeyState {
  */
 export function digestOfText(text: string): string {
   const withoutMark = text.startsWith('\ufeff') ? text.slice(1) : text;
-  return digestOf(withoutMark.replace(/\r\n?/g, '\n'));
+  return digestOfValue(withoutMark.replace(/\r\n?/g, '\n'));
 }
 
 export function digestOfContent(content: Uint8Array): string {
@@ -49,7 +49,7 @@ export function digestOfContent(content: Uint8Array): string {
 }
 
 export function stateOf(keyValue: KeyValue | undefined, generation: number | undefined): KeyState {
-  return { revision: keyValue?.modRevision ?? 0n, generation, valueDigest: keyValue && digestOf(keyValue.value) };
+  return { revision: keyValue?.modRevision ?? 0n, generation, valueDigest: keyValue && digestOfValue(keyValue.value) };
 }
 
 export function isSameState(one: KeyState, other: KeyState): boolean {

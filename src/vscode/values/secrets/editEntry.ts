@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
-import { entriesOf } from '#core/kubernetes/dataEntries';
+import { dataEntriesOf } from '#core/kubernetes/dataEntries';
 import { isSecretObject } from '#core/kubernetes/secretObjects';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
 import { givenTarget } from '../../shared/targets/commandTarget';
@@ -29,7 +29,7 @@ export async function editEntry(
     throw new EtcdscopeError('key.invalid');
   }
   const { keyValue, plaintext, decoded } = await readDecoded(services, target);
-  const entries = entriesOf(decoded.object);
+  const entries = dataEntriesOf(decoded.object);
   const chosen = typeof name === 'string' || entries.size === 0 ? String(name) : await pickEntry([...entries.keys()]);
   const bytes = entries.get(chosen);
   if (!bytes) {

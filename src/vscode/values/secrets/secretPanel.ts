@@ -5,8 +5,8 @@ import { errorAbout } from '#capabilities/errorAbout';
 import { presentItems } from '#core/base/collections';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
 import { EtcdscopeError, hasCode } from '#core/base/errors';
-import { isInRange } from '#core/keyspace/spans';
-import { entriesOf } from '#core/kubernetes/dataEntries';
+import { isInRange } from '#core/base/keyRange';
+import { dataEntriesOf } from '#core/kubernetes/dataEntries';
 import { commands } from '#manifest/commands';
 import type { StartData } from '#protocol/contract';
 import { type SecretEntryView, type SecretView, secretData } from '#protocol/secretData';
@@ -160,7 +160,7 @@ export class SecretPanel implements Disposable {
         this.firstId += this.entries.length;
         this.entries = entries ?? [];
       }
-      this.editable = new Set(this.isWritable() ? entriesOf(decoded.object).keys() : []);
+      this.editable = new Set(this.isWritable() ? dataEntriesOf(decoded.object).keys() : []);
       this.revision = keyValue.modRevision;
       this.problem = entries ? undefined : l10n.t('The value of this key is not a Secret, or is encrypted.');
     } catch (error) {

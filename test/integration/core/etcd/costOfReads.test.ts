@@ -15,7 +15,7 @@ import { watchKeys } from '#core/etcd/watchKeys';
 import type { HealthFacts } from '#core/health/healthFacts';
 import { keyText } from '#core/keyspace/keyText';
 import { liveHistory } from '#core/keyspace/liveHistory';
-import { maxReplayedRevisions } from '#core/keyspace/writeHistory';
+import { maxReplayedRevisions } from '#core/keyspace/replayLimits';
 import { runCommandLine } from '#test/support/commandLine';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/startEtcd';
 import { eventually } from '#test/support/eventually';

@@ -7,7 +7,7 @@ import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { compareKeyspaces } from '#core/keyspace/compareKeyspaces';
 import { keyText } from '#core/keyspace/keyText';
-import { findLocks, isElection } from '#core/keyspace/locks';
+import { findLocks, isElectionLock } from '#core/keyspace/locks';
 import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
 
@@ -129,7 +129,7 @@ describe('leases and locks @newEtcd', function () {
       const { locks } = await findLocks(store);
       const found = locks.map(async lock => {
         const value = (await store.get(lock.keys[0]?.key ?? lock.name))?.value ?? new Uint8Array(0);
-        return [keyText(lock.name), isElection(lock, value)];
+        return [keyText(lock.name), isElectionLock(lock, value)];
       });
       assert.deepEqual(await Promise.all(found), [
         ['/locks/report', false],

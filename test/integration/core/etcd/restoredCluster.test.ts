@@ -5,7 +5,7 @@ import { hasCode } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { deleteSampled, sampleKeys } from '#core/keyspace/countKeys';
+import { deleteSampled, sampleKeys } from '#core/keyspace/sampleKeys';
 import { applyChanges } from '#core/writes/applyChanges';
 import { planChanges } from '#core/writes/changePlan';
 import { knownStatesOf } from '#core/writes/knownStates';

@@ -7,7 +7,7 @@ import { readConfiguration } from '#capabilities/encryption/shared/readConfigura
 import { hasCode } from '#core/base/errors';
 import { fullPath, openRegularFile, readRegularFile, statRegularFile } from '#core/base/regularFile';
 import { openSnapshot } from '#core/snapshot/openSnapshot';
-import { readFormat } from '#core/snapshot/unpacking';
+import { readPackedFormat } from '#core/snapshot/unpacking';
 import { unpackSnapshot } from '#sources/files/unpackSnapshot';
 import { readTlsFiles } from '#sources/openConnection';
 import { skip } from '#test/support/skip';
@@ -74,7 +74,7 @@ describe('regular files', () => {
       assert.equal(status, 'rejected');
       assert.equal(reason.facts.reason, 'notAFile', String(reason));
     }
-    assert.deepEqual(await Promise.all([1, 2, 3, 4].map(() => readFormat(pipe))), [{}, {}, {}, {}]);
+    assert.deepEqual(await Promise.all([1, 2, 3, 4].map(() => readPackedFormat(pipe))), [{}, {}, {}, {}]);
     assert.deepEqual(await findConfigurations(directory), []);
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { CheckStatus } from '#core/health/checkResult';
 import { evaluateHealth } from '#core/health/evaluateHealth';
-import type { Problem } from '#core/health/healthFacts';
+import type { Problem } from '#core/health/fact';
 import { checkList } from '#core/health/internal/checks/checkList';
 import {
   allTook,

@@ -3,7 +3,7 @@ import {
   countObservations,
   type Histogram,
   HistogramBuilder,
-  quantile,
+  histogramQuantile,
   subtractHistograms,
 } from '#core/health/histogram';
 import { MetricsMemory } from '#core/health/memberMetrics';
@@ -178,14 +178,14 @@ describe('histograms', () => {
 
   it('have the quantiles that Prometheus estimates', () => {
     const histogram = histogramOf([0.1, 0.2, 0.4], [10, 50, 90, 100]);
-    assert.equal(quantile(histogram, 0.05), 0.05);
-    assert.equal(quantile(histogram, 0.1), 0.1);
-    assert.ok(Math.abs((quantile(histogram, 0.3) ?? 0) - 0.15) < 1e-9);
-    assert.ok(Math.abs((quantile(histogram, 0.5) ?? 0) - 0.2) < 1e-9);
-    assert.ok(Math.abs((quantile(histogram, 0.7) ?? 0) - 0.3) < 1e-9);
-    assert.equal(quantile(histogram, 0.99), 0.4, 'beyond the last bound it is at least that');
-    assert.equal(quantile(histogramOf([0.1], [0, 0]), 0.5), undefined);
-    assert.equal(quantile(histogramOf([], [5]), 0.5), undefined);
+    assert.equal(histogramQuantile(histogram, 0.05), 0.05);
+    assert.equal(histogramQuantile(histogram, 0.1), 0.1);
+    assert.ok(Math.abs((histogramQuantile(histogram, 0.3) ?? 0) - 0.15) < 1e-9);
+    assert.ok(Math.abs((histogramQuantile(histogram, 0.5) ?? 0) - 0.2) < 1e-9);
+    assert.ok(Math.abs((histogramQuantile(histogram, 0.7) ?? 0) - 0.3) < 1e-9);
+    assert.equal(histogramQuantile(histogram, 0.99), 0.4, 'beyond the last bound it is at least that');
+    assert.equal(histogramQuantile(histogramOf([0.1], [0, 0]), 0.5), undefined);
+    assert.equal(histogramQuantile(histogramOf([], [5]), 0.5), undefined);
   });
 
   it('tell what happened between two readings, unless the process was started anew', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { hasCode } from '#core/base/errors';
-import { searchValues, type ValuesProgress } from '#core/inspection/searchValues';
+import { type SearchValuesProgress, searchValues } from '#core/inspection/searchValues';
 import { keyText } from '#core/keyspace/keyText';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
@@ -144,8 +144,8 @@ describe('searchValues', () => {
     const reader = new MemoryReader();
     reader.put(['/a', bytesFromText('aaa')], ['/b', bytesFromText(slowText)], ['/c', bytesFromText('aa')]);
     const found: string[] = [];
-    let last: ValuesProgress | undefined;
-    const onProgress = (progress: ValuesProgress) => {
+    let last: SearchValuesProgress | undefined;
+    const onProgress = (progress: SearchValuesProgress) => {
       last = progress;
     };
     for await (const { key } of searchValues(reader, slowQuery, { onProgress })) {
@@ -406,8 +406,8 @@ describe('searchValues', () => {
     const reader = new MemoryReader();
     reader.put(['/bomb', gzipSync(gzipSync(Buffer.alloc(100 * 1024 * 1024, 'a')))], ['/c', bytesFromText('aa')]);
     const found: string[] = [];
-    let last: ValuesProgress | undefined;
-    const onProgress = (progress: ValuesProgress) => {
+    let last: SearchValuesProgress | undefined;
+    const onProgress = (progress: SearchValuesProgress) => {
       last = progress;
     };
     for await (const { key } of searchValues(reader, { kind: 'text', text: 'a' }, { onProgress })) {
@@ -434,8 +434,8 @@ describe('searchValues', () => {
     const outcome = async (query: ValueQuery | undefined) => {
       assert.ok(query);
       const found: string[] = [];
-      let last: ValuesProgress | undefined;
-      const onProgress = (progress: ValuesProgress) => {
+      let last: SearchValuesProgress | undefined;
+      const onProgress = (progress: SearchValuesProgress) => {
         last = progress;
       };
       for await (const { key } of searchValues(reader, query, { onProgress })) {
@@ -457,7 +457,7 @@ describe('searchValues', () => {
     const reader = new MemoryReader();
     reader.put(['/registry/secrets/shop/db', bytesFromText('k8s:enc:aescbc:v1:key1:0123456789abcdef')]);
     let locked = 0;
-    const onProgress = (progress: ValuesProgress) => {
+    const onProgress = (progress: SearchValuesProgress) => {
       locked = progress.locked;
     };
     for await (const _ of searchValues(reader, { kind: 'text', text: 'a' }, { onProgress })) {

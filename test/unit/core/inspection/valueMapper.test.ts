@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import type { KeyValue } from '#core/base/keyValue';
 import { useProcessors } from '#core/base/processors';
 import { leftoversTask, summarizeObject } from '#core/inspection/internal/leftovers/objectFacts';
-import { mapPages, minKeysOfThread } from '#core/inspection/valueMapper';
+import { mapValuePages, minKeysOfThread } from '#core/inspection/valueMapper';
 import { orderTask, type TaskOrder } from '#core/inspection/valueTask';
-import type { Summary } from '#core/keyspace/cachedPage';
+import type { CachedSummary } from '#core/keyspace/cachedPage';
 import { storedKeys } from '#test/support/kubernetesA';
 
 describe('the values of a large walk', () => {
@@ -15,7 +15,7 @@ describe('the values of a large walk', () => {
   before(() => useProcessors(3));
   after(() => useProcessors(undefined));
 
-  async function mapAll(order: TaskOrder<Summary>) {
+  async function mapAll(order: TaskOrder<CachedSummary>) {
     let ownValues = 0;
     async function* pages() {
       yield { keyValues, total: 2 * minKeysOfThread };
@@ -24,8 +24,8 @@ describe('the values of a large walk', () => {
       ownValues++;
       return summarize(stored);
     };
-    const results: Summary[] = [];
-    for await (const batch of mapPages(pages(), { summarize: counting, order })) {
+    const results: CachedSummary[] = [];
+    for await (const batch of mapValuePages(pages(), { summarize: counting, order })) {
       results.push(...batch.results);
     }
     return { results, ownValues };

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import { hasCode } from '#core/base/errors';
-import { countKeys, sampleKeys } from '#core/keyspace/countKeys';
+import { countKeys } from '#core/keyspace/countKeys';
 import { keyText } from '#core/keyspace/keyText';
+import { sampleKeys } from '#core/keyspace/sampleKeys';
 import { MemoryReader } from '#test/support/memoryReader';
 
 describe('countKeys and sampleKeys', () => {

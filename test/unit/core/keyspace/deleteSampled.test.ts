@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
-import { hasNewKeys, type KeySample } from '#core/keyspace/countKeys';
+import { hasNewKeys, type KeySample } from '#core/keyspace/sampleKeys';
 
 describe('hasNewKeys', () => {
   const sample = (count: number, keys: Readonly<Record<string, bigint>>): KeySample => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
-import { delimitersFrom, parentOf, withoutDelimiter } from '#core/keyspace/delimiters';
+import { delimitersFrom, parentByDelimiter, withoutDelimiter } from '#core/keyspace/delimiters';
 import { listLevel } from '#core/keyspace/listLevel';
 import { MemoryReader } from '#test/support/memoryReader';
 
@@ -13,7 +13,8 @@ describe('delimiters', () => {
   });
 
   it('find the prefix up to the last delimiter that something follows', () => {
-    const parent = (key: string, delimiter = '/') => text(parentOf(bytesFromText(key), delimitersFrom(delimiter)));
+    const parent = (key: string, delimiter = '/') =>
+      text(parentByDelimiter(bytesFromText(key), delimitersFrom(delimiter)));
     assert.deepEqual(
       ['/a/b', '/a', 'a', '/a/', '/a//', '/', '', 'a/b/c'].map(key => parent(key)),
       ['/a/', '/', '', '/', '/a/', '', '', 'a/b/'],

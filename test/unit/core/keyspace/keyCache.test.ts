@@ -4,10 +4,11 @@ import { maxRankedKeys, RankedKeys } from '#capabilities/search/shared/rankedKey
 import { bytesFromText, compareBytes, concatBytes, emptyBytes, hexFromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import { CachedPage } from '#core/keyspace/cachedPage';
+import { cachedReader } from '#core/keyspace/cachedReader';
 import { type CachedReading, KeyCache } from '#core/keyspace/keyCache';
 import { keyText } from '#core/keyspace/keyText';
 import { listLevel } from '#core/keyspace/listLevel';
-import { cachedReader, type ReadCachedOptions, readCached } from '#core/keyspace/readCached';
+import { type ReadCachedOptions, readCached } from '#core/keyspace/readCached';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { storedKeys } from '#test/support/kubernetesA';
 import { type KeyChange, MemoryReader } from '#test/support/memoryReader';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
-import { endOfKeyspace, type KeyRange, prefixRange } from '#core/base/keyRange';
+import { endOfKeyspace, isInRange, type KeyRange, prefixRange, reachesRangeEnd } from '#core/base/keyRange';
 import type { RangeRequest } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
-import { limitedReader, unitedSpans } from '#core/keyspace/limitedReader';
+import { limitedReader } from '#core/keyspace/limitedReader';
 import { listLevel } from '#core/keyspace/listLevel';
-import { isInRange, reachesRangeEnd, type Span } from '#core/keyspace/spans';
+import { type Span, unitedSpans } from '#core/keyspace/spans';
 import { walkKeys } from '#core/keyspace/walkKeys';
 import { MemoryReader } from '#test/support/memoryReader';
 

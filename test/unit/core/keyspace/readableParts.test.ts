@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { type KeyRange, prefixRange } from '#core/base/keyRange';
 import { keyText } from '#core/keyspace/keyText';
-import { unitedSpans } from '#core/keyspace/limitedReader';
 import { isReadable, readablePrefixes } from '#core/keyspace/readableKeyspace';
+import { unitedSpans } from '#core/keyspace/spans';
 
 const prefix = (text: string): KeyRange => prefixRange(bytesFromText(text));
 const key = (text: string): KeyRange => ({ key: bytesFromText(text) });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { groupBy } from '#core/base/collections';
-import { AuditLog, findUser, idOfEntry, type SoughtWrite } from '#core/kubernetes/auditLog';
+import { AuditLog, findAuditUser, idOfAuditEntry, type SoughtWrite } from '#core/kubernetes/auditLog';
 
 const start = Date.parse('2026-12-27T12:00:00Z');
 
@@ -44,7 +44,7 @@ async function namesOf(
 ): Promise<string | undefined> {
   const time = second === undefined ? undefined : start + second * 1000;
   const sought = { key: Buffer.from('/registry/secrets/shop/db'), action: 'changed', from: time, to: time, ...write };
-  const user = findUser(groupBy(await entriesOf(lines), idOfEntry), sought, undefined);
+  const user = findAuditUser(groupBy(await entriesOf(lines), idOfAuditEntry), sought, undefined);
   return user && `${user.names}${user.isCertain ? '!' : '?'}`;
 }
 

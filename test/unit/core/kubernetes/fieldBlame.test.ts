@@ -10,7 +10,7 @@ import { type FieldPath, fieldAt } from '#core/kubernetes/json';
 import { objectState } from '#core/kubernetes/objectState';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
-import { valueOfNode } from '#core/kubernetes/textNode';
+import { valueOfTextNode } from '#core/kubernetes/textNode';
 import { storedKeys, truthFiles } from '#test/support/kubernetesA';
 
 // biome-ignore lint/suspicious/noExplicitAny: JSON as the API server returned it
@@ -192,9 +192,9 @@ describe('the blame of fields', () => {
         for (const value of text.length > 100 ? [values[line % values.length] ?? null] : values) {
           const edit = fieldEdit(text, language, field, value);
           const edited = text.slice(0, edit.start) + edit.text + text.slice(edit.end);
-          const expected = valueOfNode(root);
+          const expected = valueOfTextNode(root);
           (fieldAt(expected, field.path.slice(0, -1)) as Json)[field.path.at(-1) ?? ''] = value;
-          assert.deepEqual(valueOfNode(readNodes(edited, language) ?? assert.fail(edited)), expected);
+          assert.deepEqual(valueOfTextNode(readNodes(edited, language) ?? assert.fail(edited)), expected);
         }
       }
     }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { hideCredentials, withoutUsers } from '#core/kubernetes/hideCredentials';
+import { hideCredentials, withoutUrlCredentials } from '#core/kubernetes/hideCredentials';
 import { datastoreErrors, hostileMessages, leak, ordinaryMessages } from '#test/support/hostileMessages';
 
 describe('hideCredentials', () => {
@@ -58,10 +58,12 @@ describe('hideCredentials', () => {
   });
 });
 
-describe('withoutUsers', () => {
+describe('withoutUrlCredentials', () => {
   it('leaves the addresses of a list, also in JSON', () => {
     assert.equal(
-      withoutUsers('{"urls":"https://a:b@c/d@one:2380,https://e@two:2380,https://three:2380","unit":"etcd@1"}'),
+      withoutUrlCredentials(
+        '{"urls":"https://a:b@c/d@one:2380,https://e@two:2380,https://three:2380","unit":"etcd@1"}',
+      ),
       '{"urls":"https://one:2380,https://two:2380,https://three:2380","unit":"etcd@1"}',
     );
   });

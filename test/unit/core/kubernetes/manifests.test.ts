@@ -5,7 +5,7 @@ import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
 import { ManifestList, manifestOf } from '#core/kubernetes/manifests';
-import { placesOf } from '#core/kubernetes/objectKinds';
+import { placesOfKind } from '#core/kubernetes/objectKinds';
 import { storedKeys, truthFiles } from '#test/support/kubernetesA';
 
 interface StoredObject {
@@ -19,7 +19,7 @@ interface StoredObject {
 function stored(object: StoredObject): readonly [key: Uint8Array, value: DecodedValue] {
   const { apiVersion, kind, metadata } = object;
   const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : '';
-  const [path = ''] = placesOf({ kind, group, ...metadata }).paths;
+  const [path = ''] = placesOfKind({ kind, group, ...metadata }).paths;
   const key = bytesFromText(`/registry/${path}`);
   return [key, decodeValue(key, bytesFromText(JSON.stringify(object)))];
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { assumeSetup, distributionOf } from '#core/nodes/distributions';
-import { writeCommands, writeScript } from '#core/nodes/nodeScript';
+import { writeScript, writeStepCommands } from '#core/nodes/nodeScript';
 import { type NodeSetup, setupPlaceholders, systems } from '#core/nodes/nodeSetup';
 import { type NodeStep, stepsOn } from '#core/nodes/nodeStep';
 import { chooseRevision } from '#core/nodes/planRestore';
@@ -55,7 +55,7 @@ for (const [shell, args] of Object.entries(shells)) {
 
     it('runs nothing after a command that fails, whichever it is', () => {
       for (const system of [...systems, 'other'] as const) {
-        const commands = new Set(allSteps(system).flatMap(step => writeCommands(step, 'run') ?? []));
+        const commands = new Set(allSteps(system).flatMap(step => writeStepCommands(step, 'run') ?? []));
         assert.equal(
           paste(
             [...commands].map(command =>
@@ -98,7 +98,7 @@ for (const [shell, args] of Object.entries(shells)) {
 describe('the steps of a restore', () => {
   it('quote what comes from a cluster', () => {
     for (const system of systems) {
-      for (const command of allSteps(system, 'a$(marker)').flatMap(step => writeCommands(step, 'run') ?? [])) {
+      for (const command of allSteps(system, 'a$(marker)').flatMap(step => writeStepCommands(step, 'run') ?? [])) {
         assert.doesNotMatch(command.replaceAll(/'[^']*'/g, ''), /\$\(marker/);
       }
     }
@@ -110,7 +110,7 @@ describe('the steps of a restore', () => {
       const needs = { bytes: 1, release: '3.6', keyNames: [] };
       const restore = { nodes, apiServers: nodes, file: 'a', needs, bump: 1n, minRevision: 1n };
       const steps = Object.values(distributionOf({ system }).planRestore(restore)).flat();
-      const withoutCommands = steps.filter(step => !writeCommands(step)).map(({ kind }) => kind);
+      const withoutCommands = steps.filter(step => !writeStepCommands(step)).map(({ kind }) => kind);
       assert.deepEqual(withoutCommands, [], system);
     }
   });

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { assumeSetup } from '#core/nodes/distributions';
-import { writeCommands, writeScript } from '#core/nodes/nodeScript';
+import { writeScript, writeStepCommands } from '#core/nodes/nodeScript';
 import type { NodeSetup } from '#core/nodes/nodeSetup';
 import type { NodeStep } from '#core/nodes/nodeStep';
 import { relocateBlock } from '#test/support/relocateBlock';
@@ -34,7 +34,7 @@ describe('the steps on a node whose data belongs to a different user', () => {
     const script = writeScript(
       node,
       'run',
-      steps.flatMap(step => writeCommands(step, 'run') ?? []),
+      steps.flatMap(step => writeStepCommands(step, 'run') ?? []),
     );
     return shell(relocateBlock(script, folder).replaceAll('/usr/local/bin', '/nowhere'));
   }

@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict';
-import { chooseParts, endStoreAt, listLastBackupParts, listParts, type Moment } from '#core/snapshot/backupParts';
+import {
+  type BackupMoment,
+  chooseParts,
+  endStoreAt,
+  listBackupParts,
+  listLastBackupParts,
+} from '#core/snapshot/backupParts';
 
 describe('the parts of a store', () => {
   const ranges = [
@@ -17,7 +23,7 @@ describe('the parts of a store', () => {
     const [kind, first = '', last = ''] = range.split(' ');
     return `${kind}-${first.padStart(8, '0')}-${last.padStart(8, '0')}-${ranges.indexOf(range)}`;
   };
-  const parts = listParts(ranges.map(nameOf).reverse());
+  const parts = listBackupParts(ranges.map(nameOf).reverse());
   const partOf = (range: string) => parts.find(({ path }) => path === nameOf(range)) ?? assert.fail(range);
   const choose = (range: string) => chooseParts({ parts, end: partOf(range) });
 
@@ -30,7 +36,7 @@ describe('the parts of a store', () => {
   });
 
   it('end with the first one that reaches a moment, and that has a full backup before it', () => {
-    const endAt = (moment: Moment) => endStoreAt({ parts, end: partOf('Full 0 60') }, moment).end;
+    const endAt = (moment: BackupMoment) => endStoreAt({ parts, end: partOf('Full 0 60') }, moment).end;
     assert.equal(endAt({ revision: 8n }), partOf('Full 0 10'));
     assert.equal(endAt({ revision: 25n }), partOf('Incr 21 30'));
     assert.equal(endAt({ revision: 99n }), partOf('Full 0 60'));

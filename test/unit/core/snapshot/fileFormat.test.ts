@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ErrorFactName, EtcdscopeError } from '#core/base/errors';
-import { formatOf } from '#core/snapshot/fileFormat';
+import { fileFormatOf } from '#core/snapshot/fileFormat';
 import { openSnapshot } from '#core/snapshot/openSnapshot';
 import { snapshotTexts } from '#report/errors/texts/snapshotTexts';
 import { temporaryFolder } from '#test/support/temporaryFolder';
@@ -34,7 +34,7 @@ describe('files that are no snapshot', () => {
     const directory = temporaryFolder();
     for (const [start, format, sentence] of files) {
       const bytes = Buffer.concat([Buffer.from(start, 'latin1'), Buffer.alloc(5000, format === 'zeros' ? 0 : 'x')]);
-      assert.equal(formatOf(bytes), format);
+      assert.equal(fileFormatOf(bytes), format);
       const path = join(directory, format);
       await writeFile(path, bytes);
       assert.match(await sentenceOf(path), sentence);
@@ -47,7 +47,7 @@ describe('files that are no snapshot', () => {
     const contents = { '\xed\xda\x0c\xed': 16, ustar: 257, '\x08\x04\x10': 8 };
     for (const [format, start] of Object.entries(packers)) {
       for (const [signature, at] of Object.entries(contents)) {
-        assert.equal(formatOf(Buffer.from(start.padEnd(at, 'x') + signature, 'latin1')), format);
+        assert.equal(fileFormatOf(Buffer.from(start.padEnd(at, 'x') + signature, 'latin1')), format);
       }
     }
   });
@@ -61,7 +61,7 @@ describe('files that are no snapshot', () => {
       [`${skipped(2000)}\x28\xb5\x2f\xfd`, 'zstd'],
       ['\x02\x21\x4c\x18', 'lz4'],
     ] as const) {
-      assert.equal(formatOf(Buffer.from(start, 'latin1')), format);
+      assert.equal(fileFormatOf(Buffer.from(start, 'latin1')), format);
     }
   });
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import { isPrerelease } from '#core/health/advisories';
+import { isPrerelease } from '#core/health/etcdReleases';
 import { describeCorruptAlarm, describeOutvoted } from '#report/memberStateText';
 import { nameText, numberText } from '#report/messageText';
 import type { Advice, CheckTexts, Cluster } from './checkText';

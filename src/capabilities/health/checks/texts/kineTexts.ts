@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { isProblem } from '#core/health/gradeStatus';
+import { isProblemStatus } from '#core/health/gradeStatus';
 import { bytesText, millisecondsText } from '#report/messageText';
 import type { Advice, CheckTexts } from './checkText';
 
@@ -11,7 +11,7 @@ export function kineTexts() {
       found: ({ worst }) => l10n.t('kine answers a read in {0}', millisecondsText(worst)),
       why: l10n.t('This is how long clients such as the API server wait.'),
       advice: (_check, { statusOf }) =>
-        isProblem(statusOf('compaction'))
+        isProblemStatus(statusOf('compaction'))
           ? kineCompactionAdvice()
           : {
               text: l10n.t(
@@ -26,7 +26,7 @@ export function kineTexts() {
       found: ({ worst }) => l10n.t('The database of kine has {0}', bytesText(worst)),
       why: l10n.t('kine has no quota, but its queries get slower with each row.'),
       advice: (_check, { statusOf }) =>
-        isProblem(statusOf('compaction'))
+        isProblemStatus(statusOf('compaction'))
           ? kineCompactionAdvice()
           : { text: l10n.t('**Analyze Space**, or `etcdscope space`, shows what uses it.') },
       usualRemedies: [],

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import type { Limit, Unit } from '#core/health/checkResult';
+import type { CheckLimit, CheckUnit } from '#core/health/checkResult';
 import { bytesText, durationText, millisecondsText, numberText, textLanguage } from '#report/messageText';
 import * as quantity from '#report/quantityText';
 
 /** Returns a value with its unit, rounded for readability: `12.4 ms`, `1.9 GiB`, `37 %`. */
-export function quantityText(value: number, unit: Unit): string {
+export function quantityText(value: number, unit: CheckUnit): string {
   switch (unit) {
     case 'milliseconds':
       return millisecondsText(value);
@@ -30,7 +30,7 @@ export function quantityText(value: number, unit: Unit): string {
  * Returns a text such as `warning above 50 %, critical above 75 %, ignored up to 100 MiB`.
  * @param allowance The amount up to which the limits do not apply.
  */
-export function limitText({ unit, bad, warning, critical }: Limit, allowance: string | undefined): string {
+export function limitText({ unit, bad, warning, critical }: CheckLimit, allowance: string | undefined): string {
   const side = (value: number) => {
     const limit = quantityText(value, unit);
     return bad === 'above' ? l10n.t('above {limit}', { limit }) : l10n.t('below {limit}', { limit });

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { MemberFinding } from '#core/health/checkResult';
 import type { CheckId, CheckOf } from '#core/health/healthReport';
 import { assumeSetup } from '#core/nodes/distributions';
-import { writeCommands } from '#core/nodes/nodeScript';
+import { writeStepCommands } from '#core/nodes/nodeScript';
 import type { System } from '#core/nodes/nodeSetup';
 import type { CertificateRole } from '#core/nodes/nodeStep';
 import { patient } from '#report/etcdctlCommand';
@@ -28,7 +28,7 @@ export function inspectMembers({ etcdctl, addresses, hasKubernetes }: Cluster): 
  * @param hasKubernetes Undefined if unknown: then there are commands for both cases.
  */
 export function inspectProcesses(hasKubernetes: boolean | undefined): readonly string[] {
-  const show = (system: System) => writeCommands({ kind: 'showState', node: assumeSetup(system) }) ?? [];
+  const show = (system: System) => writeStepCommands({ kind: 'showState', node: assumeSetup(system) }) ?? [];
   const pod = show('kubeadm');
   const service = show('systemd');
   if (hasKubernetes !== undefined) {
@@ -43,7 +43,7 @@ export function inspectProcesses(hasKubernetes: boolean | undefined): readonly s
 }
 
 export function renewWithKubeadm(role: CertificateRole): readonly string[] {
-  const renewal = writeCommands({ kind: 'renewCertificates', node: assumeSetup('kubeadm'), role }) ?? [];
+  const renewal = writeStepCommands({ kind: 'renewCertificates', node: assumeSetup('kubeadm'), role }) ?? [];
   return ['kubeadm certs check-expiration', ...renewal];
 }
 

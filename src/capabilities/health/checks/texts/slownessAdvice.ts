@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { isProblem } from '#core/health/gradeStatus';
+import { isProblemStatus } from '#core/health/gradeStatus';
 import type { Cluster } from './checkText';
 
 /**
@@ -13,10 +13,10 @@ export function slownessAdvice({ statusOf, hasQuorum, addresses }: Cluster, unme
   if (!hasQuorum) {
     return l10n.t('This can follow from the missing quorum. Solve that first.');
   }
-  if (disks.some(isProblem)) {
+  if (disks.some(isProblemStatus)) {
     return l10n.t('This check has also found a slow disk, which is the likely cause. Solve that first.');
   }
-  if (isProblem(network)) {
+  if (isProblemStatus(network)) {
     return l10n.t(
       'This check has also found a slow network between the members, which is the likely cause. Solve that first.',
     );

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { crc32cOf } from '../../../base/checksums';
 import { hasCode, throwUnless } from '../../../base/errors';
 import { type OpenFile, openRegularFile, readRegularFile } from '../../../base/regularFile';
-import { readFields, WireReader } from '../../../kubernetes/wireReader';
-import { segmentsIn } from '../../../snapshot/logFiles';
+import { readWireFields, WireReader } from '../../../kubernetes/wireReader';
+import { listLogSegments } from '../../../snapshot/logFiles';
 import { describeSnapshot, readWhileEtcdWrites } from '../../../snapshot/openSnapshot';
 import { type JobOptions, runJob } from '../../../snapshot/runJob';
 import { findDatabaseRelease } from '../../../snapshot/snapshotDescription';
@@ -105,7 +105,7 @@ async function readDatabase(path: string, options: JobOptions): Promise<DataDire
 }
 
 async function readLog(folder: string, options: JobOptions): Promise<DataDirectory['log']> {
-  const found = await segmentsIn(folder).catch((error: unknown) => {
+  const found = await listLogSegments(folder).catch((error: unknown) => {
     if (hasCode(error, 'file.unreadable') && ['noLog', 'ENOENT'].includes(String(error.facts.reason))) {
       return undefined;
     }
@@ -129,7 +129,7 @@ function isIntactSnap(bytes: Buffer): boolean {
   const reader = new WireReader(bytes);
   let stored = 0;
   let computed = -1;
-  const isWhole = readFields(reader, 0, bytes.length, tag => {
+  const isWhole = readWireFields(reader, 0, bytes.length, tag => {
     if (tag === 1 * 8) {
       stored = reader.uint32();
     } else if (tag === 2 * 8 + 2) {

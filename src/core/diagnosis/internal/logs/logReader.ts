@@ -1,6 +1,6 @@
 /** Divides the lines of a file among the processes that wrote them. */
 
-import { withoutUsers } from '../../../kubernetes/hideCredentials';
+import { withoutUrlCredentials } from '../../../kubernetes/hideCredentials';
 import { findArea, readOwnFrame } from '../../codeAreas';
 import { hour, maxTime } from '../../evidence';
 import { type MemberRun, maxExcerptLines, newRun } from '../../memberRun';
@@ -147,7 +147,7 @@ export class LogReader {
 
   private readLine(given: string): void {
     this.number++;
-    const text = withoutUsers(this.spread !== '' || given[0] === ' ' ? this.joined(given) : given);
+    const text = withoutUrlCredentials(this.spread !== '' || given[0] === ' ' ? this.joined(given) : given);
     if (text.length < 3) {
       return;
     }

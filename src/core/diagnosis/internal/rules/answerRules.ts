@@ -4,7 +4,7 @@ import { currentRun } from '../../diagnosedCluster';
 import { type Evidence, hour } from '../../evidence';
 import { certain, isExplained, likely, type Rule } from '../../finding';
 import { defaultQuota, findUnusedDatabases } from '../../findingDetails';
-import { flagOf, type KnownMember } from '../../knownMember';
+import { type KnownMember, memberFlag } from '../../knownMember';
 import { isEmptyMember, type LiveAnswer } from '../../liveAnswer';
 import { findExitLine, findLastSignal } from '../../memberRun';
 import { isSplitOff } from '../../membership';
@@ -107,7 +107,7 @@ export const answeredSpaceAlarm: Rule = ({ members }) => {
   const full = members.flatMap(({ answer }) => (answer?.alarms.includes('NOSPACE') ? answer.evidence : []));
   const hasRoom = (member: KnownMember) => {
     // k0s writes the flags of etcd to no file.
-    const flag = flagOf(member, 'quota-backend-bytes') ?? member.node?.processFlags?.get('quota-backend-bytes');
+    const flag = memberFlag(member, 'quota-backend-bytes') ?? member.node?.processFlags?.get('quota-backend-bytes');
     const configured = Number(flag) || (member.node && defaultQuota);
     const quota = member.answer?.quotaBytes ?? configured;
     return member.answer && quota && member.answer.databaseBytes / quota < maxShareWithRoom;

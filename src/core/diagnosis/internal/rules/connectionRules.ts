@@ -2,12 +2,12 @@
 
 import { isIP } from 'node:net';
 import { presentItems } from '../../../base/collections';
-import { addressOf, hostOf } from '../../../nodes/urlParts';
+import { addressOf, hostOfUrl } from '../../../nodes/urlParts';
 import { type FoundCertificate, isSignedBy } from '../../certificateFile';
 import { currentRun, type DiagnosedCluster, type Failure, isRecent } from '../../diagnosedCluster';
 import { type Evidence, isAfter, second } from '../../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../../finding';
-import { certificatesOf, flagOf, type KnownMember, peerUrlOf } from '../../knownMember';
+import { certificatesOf, type KnownMember, memberFlag, peerUrlOf } from '../../knownMember';
 import { findExitLine, lastAbout, type MemberRun, type Signal, signalsOf } from '../../memberRun';
 import type { Reason } from '../logs/reasons';
 import { listedUrlOf } from './membershipRules';
@@ -25,14 +25,14 @@ export function handshakesOf(cluster: DiagnosedCluster, ...reasons: readonly Rea
   const { members, failures, clientErrors } = cluster;
   const at = (host: string) =>
     members.filter(member =>
-      [peerUrlOf(member), flagOf(member, 'advertise-client-urls')].some(url => hostOf(url) === host),
+      [peerUrlOf(member), memberFlag(member, 'advertise-client-urls')].some(url => hostOfUrl(url) === host),
     );
   const arePeersRefused = failures.some(({ signal }) => signal.reason === 'ownRefused');
   const rejections = members.flatMap(reporter => {
     const run = currentRun(reporter);
     return signalsOf(run, 'rejected').flatMap(signal => {
       const [side, host = ''] = signal.detail.split(' ');
-      const callers = at(hostOf(host));
+      const callers = at(hostOfUrl(host));
       const other = side === 'client' || callers.length !== 1 || callers[0] === reporter ? undefined : callers[0];
       // Only the peer port compares a certificate with the address of the caller.
       const isBetweenPeers =
@@ -59,7 +59,7 @@ export function handshakesOf(cluster: DiagnosedCluster, ...reasons: readonly Rea
   const joins = members.flatMap(reporter =>
     signalsOf(currentRun(reporter), 'joinFailed')
       .filter(() => findExitLine(currentRun(reporter)))
-      .map(signal => ({ reporter, other: at(hostOf(signal.detail))[0], isBetweenPeers: true, signal })),
+      .map(signal => ({ reporter, other: at(hostOfUrl(signal.detail))[0], isBetweenPeers: true, signal })),
   );
   return [
     ...asHandshakes(failures),
@@ -67,7 +67,7 @@ export function handshakesOf(cluster: DiagnosedCluster, ...reasons: readonly Rea
     ...joins,
     ...clientErrors.map(signal => ({
       reporter: undefined,
-      other: at(hostOf(signal.detail))[0] ?? (members.length === 1 ? members[0] : undefined),
+      other: at(hostOfUrl(signal.detail))[0] ?? (members.length === 1 ? members[0] : undefined),
       isBetweenPeers: false,
       signal,
     })),
@@ -142,7 +142,7 @@ export const schemeMismatch: Rule = (cluster, earlier) => {
   const all = handshakesOf(cluster, 'otherScheme');
   const ofPeers = all.filter(({ isBetweenPeers }) => isBetweenPeers);
   const changed = cluster.members.filter(member => {
-    const own = flagOf(member, 'listen-peer-urls') ?? '';
+    const own = memberFlag(member, 'listen-peer-urls') ?? '';
     const listed = listedUrlOf(member).url ?? '';
     return (
       own.startsWith('https') !== listed.startsWith('https') &&
@@ -273,12 +273,12 @@ function lacksName({ certificate, role, member, evidence }: OwnedCertificate): b
   const probed = member?.files.find(({ name }) => name === evidence.file)?.port?.url;
   const flagged = member && findAdvertisedUrls(member, role);
   // The file can be the certificate of a different program.
-  const flag = member && flagOf(member, role === 'peer' ? 'peer-cert-file' : 'cert-file');
+  const flag = member && memberFlag(member, role === 'peer' ? 'peer-cert-file' : 'cert-file');
   const isUsed = flag === undefined || evidence.file.endsWith(flag.slice(flag.lastIndexOf('/') + 1));
   const hosts = (probed ?? (isUsed ? flagged : undefined) ?? '')
     .split(',')
     .filter(url => url.startsWith('https:'))
-    .map(hostOf)
+    .map(hostOfUrl)
     .filter(host => /^[\w.:-]+$/.test(host) && host !== '0.0.0.0');
   return hosts.some(
     host => !(isIP(host) ? certificate.checkIP(host) : certificate.checkHost(host, { subject: 'never' })),
@@ -289,7 +289,7 @@ function findAdvertisedUrls(member: KnownMember, role: FoundCertificate['role'])
   if (role === 'peer') {
     return peerUrlOf(member);
   }
-  return role === 'server' ? flagOf(member, 'advertise-client-urls') : undefined;
+  return role === 'server' ? memberFlag(member, 'advertise-client-urls') : undefined;
 }
 
 export const unreachablePeers: Rule = (cluster, earlier) => {

@@ -1,13 +1,13 @@
 /** Causes with which a cluster runs, but refuses writes or is slow. */
 
 import { presentItems } from '../../../base/collections';
-import { countObservations, quantile } from '../../../health/histogram';
+import { countObservations, histogramQuantile } from '../../../health/histogram';
 import { defaultThresholds } from '../../../health/thresholds';
 import { currentRun, type DiagnosedCluster, isRecent, memberWithId } from '../../diagnosedCluster';
-import { type Evidence, factIn, hour, isAfter, latestOf, minute, second } from '../../evidence';
+import { type Evidence, evidenceWithoutLine, hour, isAfter, latestOf, minute, second } from '../../evidence';
 import { certain, type Finding, likely, type Rule } from '../../finding';
 import { defaultQuota, findSlowestRequests } from '../../findingDetails';
-import { flagOf, type KnownMember } from '../../knownMember';
+import { type KnownMember, memberFlag } from '../../knownMember';
 import {
   type Cost,
   findLastSignal,
@@ -35,7 +35,7 @@ export const alarms: Rule = cluster => {
         ({ directory }) =>
           typeof directory?.database === 'object' && directory.database.alarms.some(each => each.alarm === alarm),
       )
-      .map(({ name }) => factIn(name, alarm));
+      .map(({ name }) => evidenceWithoutLine(name, alarm));
   const standing = (alarm: string, reason: string) => {
     const disarmed = latestOf(linesOf(['disarmed'], alarm));
     // Since 3.6, etcd does not log that NOSPACE was disarmed. If that alarm outlasts a defragmentation, it refuses
@@ -80,7 +80,7 @@ function spaceCause({ members, files }: DiagnosedCluster, lines: readonly Eviden
     // The file of a running member is up to 16 MiB larger than its database.
     const bytes = logged ?? printed.find(({ id }) => member.ids.has(id))?.bytes ?? listed[0];
     const quota =
-      Number(flagOf(member, 'quota-backend-bytes')) ||
+      Number(memberFlag(member, 'quota-backend-bytes')) ||
       member.files.find(({ metrics }) => metrics?.quota)?.metrics?.quota ||
       defaultQuota;
     return bytes === undefined ? [] : [bytes / quota];
@@ -170,7 +170,7 @@ export const slowMember: Rule = cluster =>
     const metrics = member.files.find(
       ({ metrics: own }) => own?.walFsync && countObservations(own.walFsync) >= 20,
     )?.metrics;
-    const p99 = metrics?.walFsync ? (quantile(metrics.walFsync, 0.99) ?? 0) * second : 0;
+    const p99 = metrics?.walFsync ? (histogramQuantile(metrics.walFsync, 0.99) ?? 0) * second : 0;
     const isMeasured = p99 > defaultThresholds.walFsync.critical;
     if (pauses.length > 0 && count < 8) {
       const periods = member.runs.flatMap(({ slowPeriods }) => slowPeriods);

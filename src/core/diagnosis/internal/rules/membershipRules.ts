@@ -1,11 +1,11 @@
 /** Causes in who the members are: restores, cluster IDs, the member list. */
 
-import { addressOf, hostOf } from '../../../nodes/urlParts';
+import { addressOf, hostOfUrl } from '../../../nodes/urlParts';
 import { currentRun, type DiagnosedCluster, isCalledBy, isRecent, memberWithId } from '../../diagnosedCluster';
 import { isAfter, second } from '../../evidence';
 import { certain, type Finding, isExplained, likely, type Rule } from '../../finding';
 import { defaultPeerUrl } from '../../findingDetails';
-import { absenceOf, flagOf, type KnownMember, ownPeerUrl } from '../../knownMember';
+import { absenceOf, type KnownMember, memberFlag, ownPeerUrl } from '../../knownMember';
 import {
   findExitLine,
   findLastSignal,
@@ -46,10 +46,10 @@ export const restoredWrongIdentity: Rule = ({ members, voters }) => {
     const restore = restoreOf(member);
     const { id } = currentRun(member) ?? {};
     const hasTwin = id !== undefined && members.some(other => other !== member && currentRun(other)?.id === id);
-    const host = hostOf(own ?? flagOf(member, 'advertise-client-urls'));
+    const host = hostOfUrl(own ?? memberFlag(member, 'advertise-client-urls'));
     const differs =
       listed.url !== undefined &&
-      (own === undefined ? hasTwin && host !== hostOf(listed.url) : addressOf(own) !== addressOf(listed.url));
+      (own === undefined ? hasTwin && host !== hostOfUrl(listed.url) : addressOf(own) !== addressOf(listed.url));
     const isDefault = listed.url === defaultPeerUrl;
     // A member with the default URL works as long as it is alone.
     const isWrong = differs && (isDefault ? isGrowing : hasTwin || restore !== undefined);
@@ -171,7 +171,7 @@ export const listedAddressDiffers: Rule = (cluster, earlier) =>
     );
     const lines = [...failures.map(({ signal }) => signal.last), evidence];
     // A name and an address can mean the same machine.
-    const areAddresses = [own, url].every(each => /^[\d.]+$|:/.test(hostOf(each)));
+    const areAddresses = [own, url].every(each => /^[\d.]+$|:/.test(hostOfUrl(each)));
     if (isExplained(earlier, member) || url === defaultPeerUrl || own === defaultPeerUrl) {
       return [];
     }
@@ -220,7 +220,7 @@ export const addedMemberNotStarted: Rule = (cluster, earlier) =>
     );
     const added = additions.find(Boolean) ?? (to.listed?.name === '' ? to.listed.evidence : undefined);
     // Hardly anybody runs two members on purpose.
-    const hasCalled = signalsOf(run, 'rejected').some(({ detail }) => detail.endsWith(` ${hostOf(signal.detail)}`));
+    const hasCalled = signalsOf(run, 'rejected').some(({ detail }) => detail.endsWith(` ${hostOfUrl(signal.detail)}`));
     const isSecond = !hasCalled && cluster.voters.length === 2 && !run.hasStart && signal.reason === 'refused';
     return added || isSecond
       ? [(added ? certain : likely)('added-member-not-started', [to], [added, signal.last], { time: added?.time })]

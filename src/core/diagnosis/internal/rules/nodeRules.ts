@@ -4,14 +4,14 @@ import { isIPv4 } from 'node:net';
 import { textAt } from '../../../kubernetes/json';
 import { manifestsFolder } from '../../../nodes/kubeadmLayout';
 import type { NodeCertificate } from '../../../nodes/nodeProfile';
-import { hostOf } from '../../../nodes/urlParts';
+import { hostOfUrl } from '../../../nodes/urlParts';
 import { currentRun } from '../../diagnosedCluster';
-import { type Evidence, factIn, second } from '../../evidence';
+import { type Evidence, evidenceWithoutLine, second } from '../../evidence';
 import { type CauseId, certain, isExplained, likely, type Rule, type SymptomId } from '../../finding';
 import { absenceOf, factOnNode, type KnownMember } from '../../knownMember';
 import { isEmptyMember } from '../../liveAnswer';
 import { findExitLine, findLastSignal, listUnresolvedFaults } from '../../memberRun';
-import { isLiteral } from '../../settingsFile';
+import { isLiteralSetting } from '../../settingsFile';
 import { folderOf } from '../bundleLayouts';
 import type { ReadFile } from '../readDiagnostics';
 
@@ -41,7 +41,7 @@ export function findUnappliedFlags(member: KnownMember, file = listManifests(mem
   // The last of two values counts.
   const flags = new Map(file?.settings?.settings.filter(({ form }) => form === 'flag').map(flag => [flag.name, flag]));
   return [...flags.values()]
-    .filter(({ name, value }) => running?.size && isLiteral(value) && running.get(name) !== value)
+    .filter(({ name, value }) => running?.size && isLiteralSetting(value) && running.get(name) !== value)
     .map(({ evidence }) => evidence);
 }
 
@@ -64,7 +64,7 @@ export const duplicateManifest: Rule = ({ members, runStates }) =>
       onlyInCopy.some(({ name }) => error?.text.endsWith(`-${name}`));
     // A member that fails for a different reason has that as its cause.
     const isSuspected = runStates.get(member) === 'down' && listUnresolvedFaults(currentRun(member)).length === 0;
-    const lines = [onlyInCopy[0]?.evidence ?? factIn(copy.name), unapplied[0], error];
+    const lines = [onlyInCopy[0]?.evidence ?? evidenceWithoutLine(copy.name), unapplied[0], error];
     return isCopyUsed || isSuspected
       ? [(isCopyUsed ? certain : likely)('manifest-duplicate', [member], lines, { subject: baseName(copy.name) })]
       : [];
@@ -120,7 +120,7 @@ export const lostAddress: Rule = ({ members }) =>
     const { flags, addresses = [] } = member.node ?? {};
     const hosts = ['listen-peer-urls', 'listen-client-urls']
       .flatMap(name => flags?.get(name)?.split(',') ?? [])
-      .map(hostOf);
+      .map(hostOfUrl);
     const lost = hosts.find(host => isIPv4(host) && !/^(?:0|127)\./.test(host) && !addresses.includes(host));
     if (lost === undefined || addresses.length === 0) {
       return [];
@@ -192,7 +192,7 @@ export const nodeWarnings: Rule<SymptomId> = ({ members, main }, causes) =>
         ...warn('empty', answer && isEmptyMember(answer) && answer.evidence),
         ...warn('force-flag-set', findForceFlag(member)),
         ...warn('disk-nearly-full', isFull && factOnNode(member, node.dataDirectory, `${node.freeBytes} bytes free`)),
-        ...warn('manifest-copy', ...findManifestCopies(member).map(({ name }) => factIn(name))),
+        ...warn('manifest-copy', ...findManifestCopies(member).map(({ name }) => evidenceWithoutLine(name))),
         ...warn('flags-not-applied', ...findUnappliedFlags(member)),
       ];
     });

@@ -3,10 +3,10 @@
 import { presentItems } from '../../../base/collections';
 import { defaultThresholds } from '../../../health/thresholds';
 import { currentRun, type DiagnosedCluster, isRecent, isUnresponsive, memberWithId } from '../../diagnosedCluster';
-import { type Evidence, factIn, hour, isAfter, latestOf, second } from '../../evidence';
+import { type Evidence, evidenceWithoutLine, hour, isAfter, latestOf, second } from '../../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../../finding';
 import { defaultPeerUrl } from '../../findingDetails';
-import { absenceOf, flagOf, type KnownMember, ownPeerUrl } from '../../knownMember';
+import { absenceOf, type KnownMember, memberFlag, ownPeerUrl } from '../../knownMember';
 import {
   findExitLine,
   findLastSignal,
@@ -72,11 +72,11 @@ export function otherErrors(cluster: DiagnosedCluster): readonly Finding<RemarkI
 }
 
 function listPorts({ files }: KnownMember) {
-  return files.flatMap(({ name, port }) => (port ? [{ ...port, line: factIn(name) }] : []));
+  return files.flatMap(({ name, port }) => (port ? [{ ...port, line: evidenceWithoutLine(name) }] : []));
 }
 
 function describeRefusal({ refusal }: KnownMember): Evidence | undefined {
-  return refusal && factIn(refusal.endpoint, refusal.error?.code);
+  return refusal && evidenceWithoutLine(refusal.endpoint, refusal.error?.code);
 }
 
 function findDownSymptom(
@@ -123,7 +123,11 @@ function findWaitSymptom(cluster: DiagnosedCluster, member: KnownMember): Findin
   const ports = listPorts(member);
   const state = runStates.get(member);
   if (member.refusal?.isDefragmenting) {
-    return certain('defragmenting', [member], [factIn(member.refusal.endpoint, 'etcd_disk_defrag_inflight 1')]);
+    return certain(
+      'defragmenting',
+      [member],
+      [evidenceWithoutLine(member.refusal.endpoint, 'etcd_disk_defrag_inflight 1')],
+    );
   }
   if (ports.length > 0 && ports.every(port => port.state === 'noAnswer')) {
     return certain(
@@ -213,7 +217,7 @@ export const remarks: Rule<RemarkId> = (cluster, causes) => {
     );
     return presentItems([
       ...signalsOf(run, 'flagsIgnored').map(({ last }) => certain('flags-ignored', [member], [last])),
-      flagOf(member, 'enable-grpc-gateway') === 'false' && certain('gateway-off', [member], []),
+      memberFlag(member, 'enable-grpc-gateway') === 'false' && certain('gateway-off', [member], []),
       gateway && likely('gateway-refused', [member], [gateway.last]),
       past && isFine && !findExitLine(run) && certain('earlier-fault', [member], [past], { time: past.time }),
       skip && certain('release-skipped', [member], [skip.last]),

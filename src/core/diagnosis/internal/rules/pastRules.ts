@@ -5,7 +5,14 @@ import type { DiagnosedCluster } from '../../diagnosedCluster';
 import { second } from '../../evidence';
 import { certain, type Finding, type RemarkId } from '../../finding';
 import type { KnownMember } from '../../knownMember';
-import { findLastSignal, type MemberRun, type Period, type Signal, type SlowPeriod, signalsOf } from '../../memberRun';
+import {
+  findLastSignal,
+  type MemberRun,
+  type RunPeriod,
+  type Signal,
+  type SlowPeriod,
+  signalsOf,
+} from '../../memberRun';
 import { type ProgramMessageId, programMessages } from '../../programMessages';
 
 /** An election takes a few seconds. */
@@ -47,7 +54,7 @@ export function findPastTrouble(
   ];
 }
 
-function spanOf({ first, last }: Signal): Period {
+function spanOf({ first, last }: Signal): RunPeriod {
   return { from: first.time, to: last.time };
 }
 

@@ -1,17 +1,18 @@
 /** What follows from the release of a member, together with its ending or its data. */
 
-import { type Advisory, advisories, isAffected, parseRelease } from '../../../health/advisories';
+import { type Advisory, advisories, isAffectedByAdvisory } from '../../../health/advisories';
+import { parseEtcdRelease } from '../../../health/etcdReleases';
 import { isOlderRelease } from '../../../snapshot/snapshotDescription';
-import { type Evidence, factIn } from '../../evidence';
+import { type Evidence, evidenceWithoutLine } from '../../evidence';
 import { isExplained, likely, type Rule } from '../../finding';
-import { findVersion } from '../../findingDetails';
+import { findMemberVersion } from '../../findingDetails';
 import type { KnownMember } from '../../knownMember';
 import { findExitLine, findLastSignal, signalsOf } from '../../memberRun';
 
 /** Returns the defect with which a release is known to end like this. If the release is unknown, any one counts. */
 export function findDefect(version: string | undefined, { text }: Evidence): Advisory | undefined {
-  const release = parseRelease(version ?? '');
-  return advisories.find(each => each.ending?.pattern.test(text) && (!release || isAffected(release, each)));
+  const release = parseEtcdRelease(version ?? '');
+  return advisories.find(each => each.ending?.pattern.test(text) && (!release || isAffectedByAdvisory(release, each)));
 }
 
 /** Returns the minor release that has written the data of a member, and what shows that. */
@@ -21,7 +22,7 @@ function findDataRelease({
 }: KnownMember): { readonly release: string; readonly line: Evidence } | undefined {
   const directory = files.find(each => each.directory?.release)?.directory;
   if (directory?.release) {
-    return { release: directory.release, line: factIn(directory.name) };
+    return { release: directory.release, line: evidenceWithoutLine(directory.name) };
   }
   const [logged] = signalsOf(runs.at(-1), 'storedVersion');
   return logged?.detail ? { release: logged.detail, line: logged.last } : undefined;
@@ -31,7 +32,7 @@ function findDataRelease({
 export const olderThanData: Rule = ({ members, runStates }, earlier) =>
   members.flatMap(member => {
     const run = member.runs.at(-1);
-    const minor = /^\d+\.\d+/.exec(findVersion(member) ?? '')?.[0];
+    const minor = /^\d+\.\d+/.exec(findMemberVersion(member) ?? '')?.[0];
     const data = findDataRelease(member);
     const hasFailed = run ? runStates.get(member) === 'down' && !findLastSignal(run, 'ready') : !member.answer;
     const saysSo = signalsOf(run, 'fault').some(({ reason }) => reason !== 'unknown-error');

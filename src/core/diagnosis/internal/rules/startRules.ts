@@ -2,10 +2,10 @@
 
 import { presentItems } from '../../../base/collections';
 import { currentRun, type DiagnosedCluster, isOnlyVoter } from '../../diagnosedCluster';
-import { type Evidence, factIn, minute } from '../../evidence';
+import { type Evidence, evidenceWithoutLine, minute } from '../../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../../finding';
-import { findProofOfRemoval, findUnusedDatabases, findVersion, refusedFlagsOf } from '../../findingDetails';
-import { flagOf, idOf, type KnownMember, ownPeerUrl } from '../../knownMember';
+import { findMemberVersion, findProofOfRemoval, findUnusedDatabases, refusedFlagsOf } from '../../findingDetails';
+import { type KnownMember, knownMemberId, memberFlag, ownPeerUrl } from '../../knownMember';
 import type { DirectoryProblem } from '../../memberDirectory';
 import {
   findExitLine,
@@ -63,7 +63,7 @@ export const ownFault: Rule = (cluster, earlier) =>
       return [certain('already-bootstrapped', [member], [line, ...findUnusedDatabases(member)])];
     }
     const support = supportOf(member, id);
-    const version = findVersion(member);
+    const version = findMemberVersion(member);
     const defect = findDefect(version, line);
     if (defect && version && id === 'unknown-error') {
       return [likely('known-defect', [member], [line, findLastSignal(run, 'starting')], { defect })];
@@ -92,7 +92,9 @@ export function isRetired({ members }: DiagnosedCluster, member: KnownMember): b
 
 function removal({ members }: DiagnosedCluster, member: KnownMember, { first }: Signal): Finding {
   // A restart replays the removal, so the earliest line has its time.
-  const lines = members.flatMap(({ runs }) => runs).flatMap(run => lastAbout(run, idOf(member) ?? '', 'removed') ?? []);
+  const lines = members
+    .flatMap(({ runs }) => runs)
+    .flatMap(run => lastAbout(run, knownMemberId(member) ?? '', 'removed') ?? []);
   const [removed] = lines.sort((a, b) => a.time - b.time);
   return certain('member-removed', [member], [first, removed], { time: removed?.time });
 }
@@ -121,7 +123,7 @@ function foreignFiles({ files }: KnownMember): readonly Evidence[] {
 }
 
 function fullDisks(member: KnownMember): readonly Evidence[] {
-  const directory = `${flagOf(member, 'data-dir') ?? '/var/lib/etcd'}/`;
+  const directory = `${memberFlag(member, 'data-dir') ?? '/var/lib/etcd'}/`;
   const disks = member.files
     .flatMap(({ output }) => output?.disks ?? [])
     .filter(({ mountPoint }) => directory.startsWith(mountPoint.replace(/\/?$/, '/')));
@@ -177,14 +179,14 @@ export const damagedDirectory: Rule = ({ members, files, runStates }, earlier) =
       const isOldCopy =
         (problem === 'removed' &&
           runStates.get(member) === 'serving' &&
-          idOf(member) !== directory?.log?.memberId.toString(16)) ||
+          knownMemberId(member) !== directory?.log?.memberId.toString(16)) ||
         member.files.some(({ directory: other }) => other && !other.problem && !findProofOfRemoval(files, other));
-      const isElsewhere = problem === 'logMissing' && flagOf(member, 'wal-dir') !== undefined;
+      const isElsewhere = problem === 'logMissing' && memberFlag(member, 'wal-dir') !== undefined;
       // The directory alone does not show whether the member has that flag.
       const finding = problem === 'logMissing' ? likely : certain;
       return problem === undefined || isEmpty || isElsewhere || isOldCopy || isExplained(earlier, member)
         ? []
-        : [finding(directoryCauses[problem], [member], [factIn(file)])];
+        : [finding(directoryCauses[problem], [member], [evidenceWithoutLine(file)])];
     }),
   );
 

@@ -1,14 +1,14 @@
 /** Causes that show only if members and nodes are compared with each other. */
 
-import { factIn } from '../../evidence';
+import { evidenceWithoutLine } from '../../evidence';
 import { certain, isExplained, type Rule } from '../../finding';
 import { compareAuthorities } from '../../findingDetails';
 import { factOnNode } from '../../knownMember';
 import {
   areHashesCompared,
   findDifferentData,
-  findListing,
   findMemberList,
+  findMembershipListing,
   isRelated,
   isReset,
 } from '../../membership';
@@ -17,10 +17,10 @@ import { isProvenHealthy } from './overruling';
 export const resetNode: Rule = cluster =>
   cluster.members
     .filter(member => isReset(cluster, member) && member.listed?.name !== '')
-    .filter(member => findListing(cluster, member) !== 'unlisted')
+    .filter(member => findMembershipListing(cluster, member) !== 'unlisted')
     .map(member => {
       const folder = (member.node ?? member.emptyNode)?.folder ?? '';
-      const found = factIn(folder.slice(0, -1), 'no manifest, no unit, no etcd process');
+      const found = evidenceWithoutLine(folder.slice(0, -1), 'no manifest, no unit, no etcd process');
       return certain('node-reset', [member], [found, cluster.main?.evidence]);
     });
 
@@ -28,7 +28,7 @@ export const resetNode: Rule = cluster =>
 export const unlistedNode: Rule = (cluster, earlier) =>
   cluster.members
     .filter(member => member.node && !member.answer && !isReset(cluster, member) && !isExplained(earlier, member))
-    .filter(member => findListing(cluster, member) === 'unlisted' && isRelated(cluster, member))
+    .filter(member => findMembershipListing(cluster, member) === 'unlisted' && isRelated(cluster, member))
     .map(member => certain('member-removed', [member], [findMemberList(cluster)?.evidence]));
 
 /** Members of one cluster that answer with different data, and the alarm for that. */
@@ -39,7 +39,7 @@ export const differentData: Rule = cluster => {
   if (diverged.length > 0) {
     const others = members.filter(member => !diverged.includes(member));
     const hashes = [...diverged, ...others].map(
-      ({ answer }) => answer?.hash && factIn(answer.evidence.file, `hash=${answer.hash.hash}`),
+      ({ answer }) => answer?.hash && evidenceWithoutLine(answer.evidence.file, `hash=${answer.hash.hash}`),
     );
     return [certain('data-inconsistent', diverged, [...hashes, alarmed[0]])];
   }

@@ -2,10 +2,10 @@
 
 import { presentItems } from '../../../base/collections';
 import { addressOf } from '../../../nodes/urlParts';
-import { type Evidence, factIn } from '../../evidence';
+import { type Evidence, evidenceWithoutLine } from '../../evidence';
 import { certain, type Finding, isExplained, likely, type Rule } from '../../finding';
 import { factOnNode } from '../../knownMember';
-import { isLiteral } from '../../settingsFile';
+import { isLiteralSetting } from '../../settingsFile';
 import { findMount, listProbePorts } from '../../staticPodManifest';
 import { maxPause } from '../logs/currentLines';
 import { listManifests } from './nodeRules';
@@ -17,17 +17,18 @@ export const podMismatch: Rule = ({ members }, earlier) =>
       return [];
     }
     const flags = settings?.settings ?? [];
-    const directory = flags.findLast(flag => flag.name === 'data-dir' && isLiteral(flag.value));
+    const directory = flags.findLast(flag => flag.name === 'data-dir' && isLiteralSetting(flag.value));
     const mount = directory && findMount(manifest, directory.value);
     const listeners = flags.filter(flag => /^listen-(?:client|metrics)/.test(flag.name));
     const isListening = (port: number) =>
-      listeners.some(({ value }) => !isLiteral(value) || `${value},`.includes(`:${port},`));
+      listeners.some(({ value }) => !isLiteralSetting(value) || `${value},`.includes(`:${port},`));
     const port = listProbePorts(manifest).find(each => listeners.length > 0 && !isListening(each));
     return presentItems([
       directory &&
         !mount &&
         certain('data-dir-not-mounted', [member], [directory.evidence], { subject: directory.value }),
-      mount?.isReadOnly && certain('data-dir-read-only', [member], [factIn(name, `${mount.folder} readOnly: true`)]),
+      mount?.isReadOnly &&
+        certain('data-dir-read-only', [member], [evidenceWithoutLine(name, `${mount.folder} readOnly: true`)]),
       port
         ? certain(
             'probe-port-differs',

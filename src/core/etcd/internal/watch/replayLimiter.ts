@@ -1,7 +1,7 @@
 import { Emitter } from '../../../base/emitter';
 import { EtcdscopeError, hasCode, throwIfUnexpected } from '../../../base/errors';
 import type { CallOptions, RangeRequest } from '../../../base/keyValue';
-import { maxPastRevisions, maxReplayedRevisions, minCostlyRevisions } from '../../../keyspace/writeHistory';
+import { maxPastRevisions, maxReplayedRevisions, minCostlyRevisions } from '../../../keyspace/replayLimits';
 import type { MemberStatus } from '../../memberStatus';
 import type { WatchOptions, WatchUpdate } from '../../watchKeys';
 import type { ClusterHistory } from '../clusterHistory';

@@ -8,7 +8,8 @@
 import { compareBytes } from '../../../base/bytes';
 import { presentItems } from '../../../base/collections';
 import { throwIfUnexpected } from '../../../base/errors';
-import { cutSpan, isInRange, isInSpans, type Span } from '../../../keyspace/spans';
+import { isInRange } from '../../../base/keyRange';
+import { cutSpan, isInSpans, type Span } from '../../../keyspace/spans';
 import type { WatchEvent, WatchOptions, WatchUpdate } from '../../watchKeys';
 
 type Watch = (options: WatchOptions) => AsyncIterable<readonly WatchUpdate[]>;

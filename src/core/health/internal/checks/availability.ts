@@ -1,14 +1,15 @@
 /** Checks whether the members are reachable, and whether they report themselves as healthy. */
 
 import type { CheckStatus, Evaluation, MemberFinding } from '../../checkResult';
+import type { Fact } from '../../fact';
 import { failedMemberStatus, memberCountStatus, quorumStatus, worstOfStatuses } from '../../gradeStatus';
-import type { EndpointFacts, Fact, HealthFacts, MemberFacts, ProbeFacts, QuorumFacts } from '../../healthFacts';
+import type { EndpointFacts, HealthFacts, MemberFacts, ProbeFacts, QuorumFacts } from '../../healthFacts';
 import {
   findCutOff,
+  findMemberReadProblem,
   findUnavailable,
   isConnectedToPeers,
   judgeMembers,
-  readProblemOf,
   type Unavailability,
 } from '../../judgeMembers';
 import type { MemberState } from '../../memberState';
@@ -92,7 +93,7 @@ function unmatched({ url, answeredBy }: EndpointFacts, failed: CheckStatus): Mem
 }
 
 function rateMember(member: MemberFacts, { kind }: MemberState, all: readonly MemberFacts[]): MemberAnswer {
-  const problem = member.endpoint === undefined ? member.status.problem : readProblemOf(member);
+  const problem = member.endpoint === undefined ? member.status.problem : findMemberReadProblem(member);
   // Different data and a missing vote have their own checks.
   if (!problem) {
     return { status: 'ok', value: (member.isLearner ? member.serializableRead : member.linearizableRead).value };

@@ -4,9 +4,17 @@
  */
 
 import type { MemberStatus } from '../../../etcd/memberStatus';
-import type { Allowance, CheckStatus, Evaluation, Limit, MemberFinding, ReportedProblem } from '../../checkResult';
+import type {
+  CheckAllowance,
+  CheckLimit,
+  CheckStatus,
+  Evaluation,
+  MemberFinding,
+  ReportedProblem,
+} from '../../checkResult';
+import type { Fact, Problem } from '../../fact';
 import { grade, worseStatus } from '../../gradeStatus';
-import type { Fact, HealthFacts, MemberFacts, Problem } from '../../healthFacts';
+import type { HealthFacts, MemberFacts } from '../../healthFacts';
 import { memberSpaceOf, smallestQuota } from '../../memberSpace';
 import { type SpaceCauses, spaceUses } from '../../spaceUses';
 
@@ -25,7 +33,7 @@ export function gradeAgreement(distinctValues: readonly string[]): CheckStatus {
 }
 
 /** Returns the amount up to which a check is `ok` regardless of its threshold, for the report. */
-export function allowanceOf({ unit, warning }: Limit): { readonly allowance?: Allowance } {
+export function allowanceOf({ unit, warning }: CheckLimit): { readonly allowance?: CheckAllowance } {
   return warning === undefined ? {} : { allowance: { unit, value: warning } };
 }
 
@@ -88,7 +96,7 @@ export interface WorstMeasure {
  * @param numberOf Returns undefined to omit the member.
  */
 export function worstOfMembers(
-  threshold: Limit,
+  threshold: CheckLimit,
   members: readonly MemberFacts[],
   numberOf: (member: MemberFacts) => Fact<MemberNumber> | undefined,
 ): Evaluation<WorstMeasure> {

@@ -1,7 +1,8 @@
 /** Checks whether the members agree on the leader and the term, and how far each has progressed. */
 
 import type { Evaluation } from '../../checkResult';
-import { type HealthFacts, knownFact, type MemberFacts, mapFact } from '../../healthFacts';
+import { knownFact, mapFact } from '../../fact';
+import type { HealthFacts, MemberFacts } from '../../healthFacts';
 import { findCutOff } from '../../judgeMembers';
 import { highestInStatuses } from '../../quorum';
 import {

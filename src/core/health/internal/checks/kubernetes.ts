@@ -5,9 +5,10 @@
 
 import { sumOf } from '../../../base/collections';
 import type { UnavailableApi } from '../../../kubernetes/apiServices';
-import type { CheckStatus, Evaluation, Limit } from '../../checkResult';
-import { grade, isProblem } from '../../gradeStatus';
-import type { BlockedObjects, Fact, HealthFacts, KubernetesFacts, ObjectProblems } from '../../healthFacts';
+import type { CheckLimit, CheckStatus, Evaluation } from '../../checkResult';
+import type { Fact } from '../../fact';
+import { grade, isProblemStatus } from '../../gradeStatus';
+import type { BlockedObjects, HealthFacts, KubernetesFacts, ObjectProblems } from '../../healthFacts';
 import { spaceUses } from '../../spaceUses';
 import type { HealthThresholds } from '../../thresholds';
 import type { WebhookFacts } from '../kubernetes/deadWebhooks';
@@ -216,7 +217,7 @@ export const missingNamespaces = defineCheck({
 function onlyIfFound(rule: CheckRule<ObjectMeasures>): CheckRule<ObjectMeasures> {
   return (facts, thresholds) => {
     const result = rule(facts, thresholds);
-    return isProblem(result?.status) ? result : undefined;
+    return isProblemStatus(result?.status) ? result : undefined;
   };
 }
 
@@ -233,7 +234,7 @@ function checkObjects(kind: Exclude<keyof ObjectProblems, 'isWhole'>, status: Ch
 
 function check<Measures>(
   fact: Fact<KubernetesFacts> | undefined,
-  threshold: Limit | undefined,
+  threshold: CheckLimit | undefined,
   judge: (facts: KubernetesFacts) => { readonly status: CheckStatus; readonly measured: Measures },
 ): Evaluation<Measures> {
   if (!fact) {
@@ -247,7 +248,7 @@ function check<Measures>(
 function checkShare<Measures extends { readonly share?: number; readonly estimatedBytes: number }>(
   { kubernetes, otherPrefixes }: HealthFacts,
   thresholds: HealthThresholds,
-  threshold: Limit,
+  threshold: CheckLimit,
   measure: (facts: KubernetesFacts) => Measures,
 ): Evaluation<Measures> {
   // Without the size of all data, there is no share.

@@ -1,6 +1,7 @@
 import type { CheckResult, Evaluation } from '../../checkResult';
-import { type ClusterFacts, type Fact, knownFact, type MemberFacts, mapFact, notAskedFact } from '../../healthFacts';
-import { countObservations, type Histogram, quantile, subtractHistograms } from '../../histogram';
+import { type Fact, knownFact, mapFact, notAskedFact } from '../../fact';
+import type { ClusterFacts, MemberFacts } from '../../healthFacts';
+import { countObservations, type Histogram, histogramQuantile, subtractHistograms } from '../../histogram';
 import type { MemberMetrics } from '../../memberMetrics';
 import { isLeaderSlow } from '../../slowLeader';
 import { findingOf, hex, type MemberNumber, missingMetric, type WorstMeasure, worstOfMembers } from './checkTools';
@@ -57,7 +58,7 @@ function p99(metric: string, first: Histogram | undefined, whole: Histogram | un
   const observations = countObservations(isEnough ? recent : whole);
   // Among fewer than 100, the percentile would be the slowest observation, and a single stall does not show a slow
   // disk.
-  const seconds = quantile(isEnough ? recent : whole, observations < 100 ? 1 - 1.5 / observations : 0.99);
+  const seconds = histogramQuantile(isEnough ? recent : whole, observations < 100 ? 1 - 1.5 / observations : 0.99);
   if (seconds === undefined || observations < minObservations) {
     return notAskedFact('fewObservations', { metric, observations, needed: minObservations });
   }

@@ -1,8 +1,8 @@
 /** Checks for what clients create and do not release. They are omitted unless they find something. */
 
 import type { Evaluation } from '../../checkResult';
-import { isProblem } from '../../gradeStatus';
-import { knownFact } from '../../healthFacts';
+import { knownFact } from '../../fact';
+import { isProblemStatus } from '../../gradeStatus';
 import { type WorstMeasure, worstOfMembers } from './checkTools';
 import { defineCheck } from './defineCheck';
 
@@ -47,6 +47,6 @@ export const openFiles = defineCheck({
     const check = worstOfMembers(openFilesLimit, members, ({ metrics: { value } }) =>
       value?.openFiles && value.maxOpenFiles ? knownFact({ value: value.openFiles / value.maxOpenFiles }) : undefined,
     );
-    return isProblem(check?.status) ? check : undefined;
+    return isProblemStatus(check?.status) ? check : undefined;
   },
 });

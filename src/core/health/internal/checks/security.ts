@@ -3,8 +3,9 @@
 import { isLoopbackUrl, isUnencrypted } from '../../../base/localAddresses';
 import { parseRoute } from '../../../base/routeName';
 import type { Evaluation } from '../../checkResult';
+import { knownFact, notAskedFact } from '../../fact';
 import { grade } from '../../gradeStatus';
-import { type ClockOffset, knownFact, type MemberFacts, notAskedFact } from '../../healthFacts';
+import type { ClockOffset, MemberFacts } from '../../healthFacts';
 import { findingOf, reported, type WorstMeasure, worstOfMembers } from './checkTools';
 import { defineCheck } from './defineCheck';
 

@@ -1,8 +1,9 @@
 /** Checks how full the database is, and whether it is compacted and defragmented. */
 
-import type { CheckStatus, Evaluation, Limit } from '../../checkResult';
+import type { CheckLimit, CheckStatus, Evaluation } from '../../checkResult';
+import { knownFact, mapFact } from '../../fact';
 import { grade } from '../../gradeStatus';
-import { type ClusterFacts, type CompactionFacts, type HealthFacts, knownFact, mapFact } from '../../healthFacts';
+import type { ClusterFacts, CompactionFacts, HealthFacts } from '../../healthFacts';
 import { memberSpaceOf } from '../../memberSpace';
 import type { SpaceCauses } from '../../spaceUses';
 import {
@@ -31,7 +32,7 @@ export const quotaUse = defineCheck({
 });
 
 /** The same check without what fills the database, from the facts of the members alone. */
-export function quotaUseOf({ members }: ClusterFacts, limit: Limit): Evaluation<WorstMeasure> {
+export function quotaUseOf({ members }: ClusterFacts, limit: CheckLimit): Evaluation<WorstMeasure> {
   return worstOfMembers(limit, members, member =>
     mapFact(member.status, ({ databaseSize }) => {
       const { quota, quotaSource } = memberSpaceOf(member);
@@ -148,7 +149,7 @@ function agesOf({ takenAt }: HealthFacts, { oldestRevisionAt, lastCompactionAt }
   };
 }
 
-function statusOfAge({ compactRevision }: CompactionFacts, ages: Ages, threshold: Limit): CheckStatus {
+function statusOfAge({ compactRevision }: CompactionFacts, ages: Ages, threshold: CheckLimit): CheckStatus {
   const age = ages.oldestAge ?? ages.lastCompactionAge;
   if (age !== undefined) {
     return grade(age, threshold);

@@ -1,19 +1,16 @@
 /** Checks of the etcd versions that the members run. */
 
+import { type Advisory, advisories, advisoriesCheckedOn, isAffectedByAdvisory } from '../../advisories';
+import type { CheckResult, CheckStatus, Evaluation, MemberFinding } from '../../checkResult';
 import {
-  type Advisory,
-  advisories,
-  advisoriesCheckedOn,
-  compareReleases,
-  isAffected,
+  compareEtcdReleases,
+  type EtcdRelease,
   isPrerelease,
-  isUnknownRelease,
+  isUnknownEtcdRelease,
   oldestMaintained,
   oldestTolerated,
-  parseRelease,
-  type Release,
-} from '../../advisories';
-import type { CheckResult, CheckStatus, Evaluation, MemberFinding } from '../../checkResult';
+  parseEtcdRelease,
+} from '../../etcdReleases';
 import type { HealthFacts, MemberFacts } from '../../healthFacts';
 import { findingOfStatus, firstProblem, gradeAgreement, worstStatus } from './checkTools';
 import { defineCheck } from './defineCheck';
@@ -68,20 +65,20 @@ export const versionSupported = defineCheck({
   },
 });
 
-function supportOf(release: Release, version: string): CheckStatus {
-  if (compareReleases(release, oldestTolerated) < 0) {
+function supportOf(release: EtcdRelease, version: string): CheckStatus {
+  if (compareEtcdReleases(release, oldestTolerated) < 0) {
     return 'critical';
   }
-  if (compareReleases(release, oldestMaintained) < 0 || isPrerelease(version)) {
+  if (compareEtcdReleases(release, oldestMaintained) < 0 || isPrerelease(version)) {
     return 'warning';
   }
-  return isUnknownRelease(release) ? 'unknown' : 'ok';
+  return isUnknownEtcdRelease(release) ? 'unknown' : 'ok';
 }
 
 /** A pre-release can lack fixes that older minor releases already have. */
 function isUnlisted(version: string): boolean {
-  const release = parseRelease(version);
-  return release !== undefined && (isPrerelease(version) || isUnknownRelease(release));
+  const release = parseEtcdRelease(version);
+  return release !== undefined && (isPrerelease(version) || isUnknownEtcdRelease(release));
 }
 
 interface VersionKnownBadMeasures extends UnlistedVersions {
@@ -109,7 +106,7 @@ export const versionKnownBad = defineCheck({
     const findings = findingsOf(facts.members, (release, version, member) => {
       const known = advisories.filter(
         advisory =>
-          isAffected(release, advisory) &&
+          isAffectedByAdvisory(release, advisory) &&
           !(advisory.needsAuthentication && !mayHaveAuthentication(facts)) &&
           !(advisory.needsTls && !member.endpoint?.startsWith('https:')) &&
           !(advisory.needsSingleMember && facts.members.length > 1) &&
@@ -149,14 +146,14 @@ type VersionAnswer = Pick<MemberFinding, 'status' | 'details'>;
 /** Returns a finding for each started member. Its first detail is the version, if the member reported one. */
 function findingsOf(
   members: readonly MemberFacts[],
-  judge: (release: Release, version: string, member: MemberFacts) => VersionAnswer,
+  judge: (release: EtcdRelease, version: string, member: MemberFacts) => VersionAnswer,
 ): readonly MemberFinding[] {
   return members
     .filter(({ isStarted }) => isStarted)
     .map(member =>
       findingOfStatus(member, value => {
         const version = value.version.slice(0, maxVersionCharacters);
-        const release = parseRelease(version);
+        const release = parseEtcdRelease(version);
         if (!release) {
           return { status: 'unknown', details: [version] };
         }

@@ -15,15 +15,8 @@ import { timeAt } from '../../../kubernetes/json';
 import { largestField } from '../../../kubernetes/largestField';
 import { registryPrefixes } from '../../../kubernetes/registryPath';
 import type { Deadline } from '../../deadline';
-import {
-  type Fact,
-  type HealthFacts,
-  type KubernetesFacts,
-  type LargeObject,
-  type ResourceFacts,
-  settleAsFact,
-  type ValueSizeFacts,
-} from '../../healthFacts';
+import { type Fact, settleAsFact } from '../../fact';
+import type { HealthFacts, KubernetesFacts, LargeObject, ResourceFacts, ValueSizeFacts } from '../../healthFacts';
 import { kubernetesFacts } from '../../kubernetesFacts';
 import { membersWithoutNode } from '../../membersWithoutNode';
 import { nearRequestLimit } from '../../thresholds';

@@ -1,6 +1,6 @@
 import { type KeyRange, nextKey, prefixRange } from '../../../base/keyRange';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
-import { type CountedSpan, cutAfterFirst, cutSpan, fanBoundaries, type Span } from '../../../keyspace/spans';
+import { type CountedSpan, cutSpan, cutSpanAfterFirst, type Span, spanBoundariesByByte } from '../../../keyspace/spans';
 
 /** How often the largest part is split further. Each time takes two sequential reads. */
 const maxRefinements = 2;
@@ -20,7 +20,7 @@ export async function placesBelow(
   signal?: AbortSignal,
 ): Promise<readonly KeyRange[]> {
   const context = { reader, signal };
-  let parts = await countedParts(context, cutSpan(prefixRange(directory), fanBoundaries(directory)));
+  let parts = await countedParts(context, cutSpan(prefixRange(directory), spanBoundariesByByte(directory)));
   for (let refinement = 0; parts.length < wanted && refinement < maxRefinements; refinement++) {
     const [largest] = parts.toSorted((a, b) => b.count - a.count);
     if (!largest || largest.count <= wanted) {
@@ -42,13 +42,13 @@ async function refined(context: Context, part: CountedSpan): Promise<readonly Co
   // The boundaries are derived from the first key, shortened byte by byte. The first key of the last nonempty piece
   // shows which prefix all keys share.
   const { first, rangeEnd } = part;
-  const rest = await countedParts(context, cutAfterFirst(part, nextKey(first)));
+  const rest = await countedParts(context, cutSpanAfterFirst(part, nextKey(first)));
   const last = rest.at(-1);
   if (!last) {
     return [part];
   }
   const shared = first.subarray(0, sharedLength(first, last.first));
-  return countedParts(context, cutSpan({ key: first, rangeEnd }, fanBoundaries(shared)));
+  return countedParts(context, cutSpan({ key: first, rangeEnd }, spanBoundariesByByte(shared)));
 }
 
 /** Returns the spans that contain keys, with their counts. */

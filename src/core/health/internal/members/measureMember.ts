@@ -6,16 +6,9 @@ import type { CertificateDetails } from '../../../etcd/certificates';
 import type { HttpAnswer, MemberStatus } from '../../../etcd/memberStatus';
 import { waitedSince } from '../../../etcd/roundTrips';
 import type { DeadlineOptions } from '../../deadline';
+import { type Fact, knownFact, notAskedFact, type Problem, settleAsFact } from '../../fact';
 import { fetchMetrics } from '../../fetchMetrics';
-import {
-  type ClockOffset,
-  type Fact,
-  knownFact,
-  type MemberFacts,
-  notAskedFact,
-  type Problem,
-  settleAsFact,
-} from '../../healthFacts';
+import type { ClockOffset, MemberFacts } from '../../healthFacts';
 import { readMemberMetrics } from '../../readMemberMetrics';
 
 export interface MeasureOptions extends DeadlineOptions {

@@ -7,8 +7,9 @@ import { isDefragmenting } from '../../../etcd/isDefragmenting';
 import type { MemberReader } from '../../../etcd/memberAccess';
 import type { ClusterMember, MemberStatus, Members } from '../../../etcd/memberStatus';
 import type { Deadline } from '../../deadline';
+import { type Fact, notAskedFact, type Problem, settleAsFact } from '../../fact';
 import { metricsOwnerAt } from '../../fetchMetrics';
-import { type EndpointFacts, type Fact, notAskedFact, type Problem, settleAsFact } from '../../healthFacts';
+import type { EndpointFacts } from '../../healthFacts';
 
 /**
  * Milliseconds. During this time, only the first of the connection's endpoints are asked for the member list, and

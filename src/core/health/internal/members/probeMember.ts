@@ -1,6 +1,7 @@
 import type { HttpAnswer } from '../../../etcd/memberStatus';
 import type { DeadlineOptions } from '../../deadline';
-import { type Fact, knownFact, type MemberFacts, notAskedFact, type ProbeFacts, settleAsFact } from '../../healthFacts';
+import { type Fact, knownFact, notAskedFact, settleAsFact } from '../../fact';
+import type { MemberFacts, ProbeFacts } from '../../healthFacts';
 import { clockOffset, narrowedOffset } from './measureMember';
 
 /** The maximum size of a probe's response, which has one line of about 50 bytes per part. */

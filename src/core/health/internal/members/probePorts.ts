@@ -3,7 +3,8 @@
 import type { HttpAnswer } from '../../../etcd/memberStatus';
 import { listAt, tryParseJson } from '../../../kubernetes/json';
 import type { DeadlineOptions } from '../../deadline';
-import { type GatewayState, type MemberFacts, settleAsFact } from '../../healthFacts';
+import { settleAsFact } from '../../fact';
+import type { GatewayState, MemberFacts } from '../../healthFacts';
 
 /** A firewall usually drops connections to a peer port, which must not delay the whole check. */
 const maxMilliseconds = 1500;

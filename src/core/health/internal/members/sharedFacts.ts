@@ -1,9 +1,10 @@
 /** Facts that all members share: whether authentication is enabled, and how the history is compacted. */
 import type { EtcdReader } from '../../../etcd/etcdReader';
 import type { DeadlineOptions } from '../../deadline';
+import type { Fact } from '../../fact';
+import { knownFact, notAskedFact, settleAsFact } from '../../fact';
 import { anyKey, newest } from '../../hashMembers';
-import type { AuthenticationFacts, CompactionFacts, Fact, HashFacts, MemberFacts } from '../../healthFacts';
-import { knownFact, notAskedFact, settleAsFact } from '../../healthFacts';
+import type { AuthenticationFacts, CompactionFacts, HashFacts, MemberFacts } from '../../healthFacts';
 
 /**
  * Finds out whether authentication is enabled.

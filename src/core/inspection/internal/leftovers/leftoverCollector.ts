@@ -2,10 +2,10 @@ import { emptyBytes, latin1FromBytes, textFromBytes } from '../../../base/bytes'
 import { BoundedMap, getOrCreate } from '../../../base/collections';
 import { yieldIfDue } from '../../../base/eventLoop';
 import type { ProviderCheck } from '../../../encryption/keyCandidates';
-import type { Summary } from '../../../keyspace/cachedPage';
+import type { CachedSummary } from '../../../keyspace/cachedPage';
 import { timeAt } from '../../../kubernetes/json';
 import { isBuiltInGroup } from '../../../kubernetes/manifests';
-import { groupOf } from '../../../kubernetes/objectKinds';
+import { groupOfApiVersion } from '../../../kubernetes/objectKinds';
 import { internalRecords, isResourceName, type ObjectKey, objectOfKey } from '../../../kubernetes/registryObjects';
 import { resourceNameOf } from '../../../kubernetes/registryPath';
 import type {
@@ -113,7 +113,7 @@ export class LeftoverCollector {
   ) {}
 
   /** @param summary from `summarizeObject`. */
-  add(key: Uint8Array, { numbers, text }: Summary): void {
+  add(key: Uint8Array, { numbers, text }: CachedSummary): void {
     const place = this.placeOf(key);
     if (place === undefined || place.isInternal) {
       return;
@@ -392,7 +392,7 @@ function leftoversOf(reason: LeftoverReason, groups: readonly ObjectGroup[]): re
  * @param groups those of the custom resources.
  */
 function isStoredHere({ apiVersion }: Owner, groups: ReadonlySet<string>): boolean {
-  const group = groupOf(apiVersion);
+  const group = groupOfApiVersion(apiVersion);
   return isBuiltInGroup(group) || groups.has(group);
 }
 

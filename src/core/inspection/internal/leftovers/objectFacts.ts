@@ -3,7 +3,7 @@
 import { hexDigit } from '../../../base/bytes';
 import type { KeyValue } from '../../../base/keyValue';
 import { nearRequestLimit } from '../../../health/thresholds';
-import type { Summary } from '../../../keyspace/cachedPage';
+import type { CachedSummary } from '../../../keyspace/cachedPage';
 import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
 import { isNonKubernetesValue } from '../../../kubernetes/corruptedValue';
 import type { DecodedValue } from '../../../kubernetes/decodedValue';
@@ -104,7 +104,7 @@ export function summarizeObject(
   { value, lease }: Pick<KeyValue, 'value' | 'lease'>,
   plaintext: Uint8Array | undefined,
   decode = decodePartly,
-): Summary {
+): CachedSummary {
   if (!plaintext) {
     return { numbers: [traits.locked, 0, 0], text: '' };
   }
@@ -133,7 +133,7 @@ export function summarizeObject(
   };
 }
 
-export const leftoversTask: ValueTask<undefined, Summary> = {
+export const leftoversTask: ValueTask<undefined, CachedSummary> = {
   name: 'leftovers',
   prepare: () => stored => summarizeObject(stored, stored.value),
 };

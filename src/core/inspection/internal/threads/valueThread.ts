@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { EtcdscopeError, withoutMessage } from '../../../base/errors';
+import { EtcdscopeError, errorWithoutMessage } from '../../../base/errors';
 import { endThreadSoon } from '../../../base/processors';
 import type { TaskOrder, TaskValue } from '../../valueTask';
 import { packValues, type ThreadSetup } from './packedValues';
@@ -40,7 +40,7 @@ export class ValueThread<Result> {
     // The options with which VS Code starts its own process must not apply to this thread.
     this.worker = new Worker(file, { workerData, resourceLimits, execArgv: [] });
     this.worker.on('message', (results: readonly Result[]) => this.waiting.shift()?.resolve(results));
-    this.worker.on('error', (error: unknown) => this.fail('worker', withoutMessage(error)));
+    this.worker.on('error', (error: unknown) => this.fail('worker', errorWithoutMessage(error)));
     this.worker.on('exit', () => this.fail('worker ended'));
   }
 

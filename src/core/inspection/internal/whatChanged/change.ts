@@ -1,6 +1,6 @@
 /** A change that somebody made, with the writes that followed from it. Each can become a line of What Changed. */
 
-import type { Write } from '../../../keyspace/writeHistory';
+import type { HistoryWrite } from '../../../keyspace/writeHistory';
 import type { CauseAction, TimelineCause, TimelineEffect, TimelineLine, TimelineWrite } from '../../changeTimeline';
 import { type Moment, measureDelay } from './moment';
 import type { Traits } from './objectTraits';
@@ -37,7 +37,7 @@ export class Change {
   isUnused = false;
   /** Changes of one group that follow each other closely share a line, unless they differ in their roles. */
   group = '';
-  /** The id of its object: see `idOf`. */
+  /** The id of its object: see `knownMemberId`. */
   id = '';
   /** The id of the workload to which its object belongs, or its own. */
   root = '';
@@ -69,7 +69,7 @@ export class Change {
     return [...this.effects.values()].reduce((sum, { count }) => sum + count, 0);
   }
 
-  add({ key, revision, action }: Write, time: number | undefined): void {
+  add({ key, revision, action }: HistoryWrite, time: number | undefined): void {
     this.writes++;
     this.last = { revision, time: time === undefined ? this.last.time : Math.max(time, this.last.time ?? time) };
     if (!this.isDropped && this.firstWrites.length < maxWrites && key.length <= maxListedKey) {

@@ -1,6 +1,6 @@
 /** Ranks the changes that no problem points to: by what they can break, and by how rare they are. */
 
-import { isAlarming, systemWriter } from '../../alarmingChanges';
+import { isAlarmingChange, systemWriter } from '../../alarmingChanges';
 import type { CauseAction, TimelineCause } from '../../changeTimeline';
 import type { Change } from './change';
 import { periodicTimes } from './change';
@@ -133,7 +133,8 @@ function rateField({ path, what }: TimelineCause['fields'][number]): number {
 }
 
 /**
- * Returns the concern of each change: its risk, less for what happens often and more for what affects much. Up to about 2.
+ * Returns the concern of each change: its risk, less for what happens often and more for what affects much. Up to about
+ * 2.
  */
 export function rateConcerns(changes: readonly Change[]): ReadonlyMap<Change, number> {
   const habitOf = ({ cause: { action, object, writer, fields, key } }: Change) =>
@@ -163,7 +164,7 @@ export function rateConcerns(changes: readonly Change[]): ReadonlyMap<Change, nu
       // Without times, nothing shows that many writes of a key came quickly.
       const isCounter = change.cause.action === 'hot' && change.moment.time === undefined;
       const rarity =
-        isAlarming(change) && !isCounter ? 1 : 1 / (1 + Math.log2(count) / (count < periodicTimes ? 6 : 2));
+        isAlarmingChange(change) && !isCounter ? 1 : 1 / (1 + Math.log2(count) / (count < periodicTimes ? 6 : 2));
       // An installation creates dozens of objects, and breaks nothing by that.
       const isOrdinary = change.cause.action === 'created' && change.size < 100;
       const size = Math.min(0.5, Math.log2(1 + change.size) / (isOrdinary ? 200 : 20));
@@ -172,7 +173,7 @@ export function rateConcerns(changes: readonly Change[]): ReadonlyMap<Change, nu
         rateRisk(change) * rarity * (reverts.get(change) ?? 1) * (change.isUnused ? 0.5 : 1) +
           size +
           (change.cause.trafficRisk ? 0.2 : 0) +
-          (isAlarming(change) && !isCounter ? 0.5 : 0),
+          (isAlarmingChange(change) && !isCounter ? 0.5 : 0),
       ];
     }),
   );

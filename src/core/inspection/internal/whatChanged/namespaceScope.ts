@@ -4,8 +4,9 @@ import { bytesFromText, compareBytes, textFromBytes } from '../../../base/bytes'
 import { prefixRange } from '../../../base/keyRange';
 import type { CallOptions } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
-import { clipSpansToRange, readRangesInBatches, unitedSpans } from '../../../keyspace/limitedReader';
+import { readRangesInBatches } from '../../../keyspace/limitedReader';
 import type { Span } from '../../../keyspace/spans';
+import { clipSpansToRange, unitedSpans } from '../../../keyspace/spans';
 import { describeRegistryKey, knownResources } from '../../../kubernetes/registryPath';
 
 /** The objects of further definitions are read in all namespaces. */

@@ -7,7 +7,7 @@
  */
 
 import { presentItems } from '../../../base/collections';
-import type { Write } from '../../../keyspace/writeHistory';
+import type { HistoryWrite } from '../../../keyspace/writeHistory';
 import type { DecodedValue } from '../../../kubernetes/decodedValue';
 import { equalJson, fieldAt, type JsonObject, listAt, objectsAt, textAt, timeAt } from '../../../kubernetes/json';
 import { type ObjectClass, resourceNameOf } from '../../../kubernetes/registryPath';
@@ -53,7 +53,7 @@ interface ObjectWrite {
   readonly facts: TimelineFacts;
   readonly subject: Subject;
   readonly place: Place;
-  readonly write: Write;
+  readonly write: HistoryWrite;
   readonly kind: string;
   /** See `Change.id` and `Change.root`. */
   readonly id: string;
@@ -64,7 +64,7 @@ interface ObjectWrite {
   readonly object: JsonObject | undefined;
 }
 
-export function takeObject(facts: TimelineFacts, subject: Subject, write: Write): void {
+export function takeObject(facts: TimelineFacts, subject: Subject, write: HistoryWrite): void {
   const { place } = subject;
   if (!place) {
     return;
@@ -127,7 +127,7 @@ function isDerived({ place, object }: ObjectWrite): boolean {
   return place.namespace !== undefined && derivedClasses.has(place.what) && textAt(ownerOf(object), 'kind') === 'Pod';
 }
 
-function takeStatus(facts: TimelineFacts, subject: Subject, write: Write): void {
+function takeStatus(facts: TimelineFacts, subject: Subject, write: HistoryWrite): void {
   if (!observe(facts, subject, write)) {
     facts.routine.status++;
   }
@@ -151,7 +151,7 @@ function mark({ facts, id }: ObjectWrite, change: Change, removals: number): voi
   facts.marks.set(id, { change, removals: removals + (earlier?.change === change ? earlier.removals : 0) });
 }
 
-function follow(seen: ObjectWrite, change: Change, opening: Opening & Pick<Write, 'action'>): Change {
+function follow(seen: ObjectWrite, change: Change, opening: Opening & Pick<HistoryWrite, 'action'>): Change {
   const { action } = opening;
   if (seen.id === seen.root && change.id !== seen.id && seen.kind !== 'ControllerRevision') {
     seen.facts.derive(change, seen.place, seen.write, withTraits(seen, opening));
@@ -287,7 +287,7 @@ function openDeletion(seen: ObjectWrite, isOwned: boolean): Change {
 }
 
 /** Handles the writes of an object between the request of its deletion and its removal. */
-function takeTermination(facts: TimelineFacts, subject: Subject, write: Write): void {
+function takeTermination(facts: TimelineFacts, subject: Subject, write: HistoryWrite): void {
   if (subject.terminating && subject.terminating !== true && write.action === 'deleted') {
     facts.add(subject.terminating, subject, write);
   } else {

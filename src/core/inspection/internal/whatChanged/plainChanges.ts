@@ -2,11 +2,11 @@
 
 import { equalBytes, textFromBytes } from '../../../base/bytes';
 import { getOrCreate } from '../../../base/collections';
-import type { Write } from '../../../keyspace/writeHistory';
+import type { HistoryWrite } from '../../../keyspace/writeHistory';
 import { periodicTimes, spanning } from './change';
 import { remember, type Subject, type TimelineFacts } from './timelineFacts';
 
-export function takePlain(facts: TimelineFacts, subject: Subject, write: Write): void {
+export function takePlain(facts: TimelineFacts, subject: Subject, write: HistoryWrite): void {
   const { action, id, key, revision } = write;
   const lease = write.lease();
   const directory = id.slice(0, id.lastIndexOf('/') + 1);
@@ -61,7 +61,7 @@ const maxParsed = 64 * 1024;
 function takeChange(
   facts: TimelineFacts,
   subject: Subject,
-  write: Write,
+  write: HistoryWrite,
   directory: string,
   hasNewLease: boolean,
 ): void {

@@ -5,8 +5,8 @@
 
 import { groupBy } from '../../../base/collections';
 import { yieldIfDue } from '../../../base/eventLoop';
-import { isAlarming, systemWriter } from '../../alarmingChanges';
-import type { Role, Symptom } from '../../changeTimeline';
+import { isAlarmingChange, systemWriter } from '../../alarmingChanges';
+import type { Symptom, TimelineRole } from '../../changeTimeline';
 import { assignRoles, isCauseRole, type Relation } from './causes/assignRoles';
 import { isScaledUp } from './causes/changeConditions';
 import {
@@ -175,7 +175,7 @@ function weighRelation({ role, problem, place }: Relation, spanStart: number | u
   }[role];
 }
 
-const roles: readonly Role[] = ['likely', 'possible', 'trigger', 'repair', 'before'];
+const roles: readonly TimelineRole[] = ['likely', 'possible', 'trigger', 'repair', 'before'];
 
 function ordered(
   changes: readonly Change[],
@@ -256,7 +256,7 @@ function hasLeftNoTrouble(change: Change, isHealthy: boolean): boolean {
     isUndone ||
     (systemWriter.test(cause.writer ?? '') &&
       size + change.times / 10 < maxRoutine &&
-      !isAlarming(change) &&
+      !isAlarmingChange(change) &&
       kind !== 'Node')
   ) {
     return true;

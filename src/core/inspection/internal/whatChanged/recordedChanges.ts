@@ -7,14 +7,15 @@ import { bytesFromText, equalBytes, latin1FromBytes } from '../../../base/bytes'
 import { groupBy, presentItems } from '../../../base/collections';
 import { mapAtOnce } from '../../../base/concurrency';
 import type { KeyValue } from '../../../base/keyValue';
-import { disjointSpans, walkSpans } from '../../../keyspace/walkValues';
-import type { Write } from '../../../keyspace/writeHistory';
-import { type AuditEntry, keyPathOf } from '../../../kubernetes/auditLog';
+import { disjointSpans } from '../../../keyspace/spans';
+import { walkSpans } from '../../../keyspace/walkValues';
+import type { HistoryWrite } from '../../../keyspace/writeHistory';
+import { type AuditEntry, keyPathOfAuditEntry } from '../../../kubernetes/auditLog';
 import type { FieldChange } from '../../../kubernetes/fieldChange';
 import { isCompanion } from '../../../kubernetes/fieldChanges';
 import { fieldAt, isJsonObject, type JsonObject, numberAt, objectAt, textAt, timeAt } from '../../../kubernetes/json';
 import { shownPathText } from '../../../kubernetes/shownValue';
-import { type FieldsEntry, fieldsEntries, timeOf } from '../../../kubernetes/writeOrigin';
+import { type ManagedFieldsEntry, managedFieldsEntries, timeOf } from '../../../kubernetes/writeOrigin';
 import { systemWriter } from '../../alarmingChanges';
 import { type ObjectReader, objectsAtOnce } from '../../objectReader';
 import { type Change, maxTemporary } from './change';
@@ -186,7 +187,7 @@ const minSilence = 60_000;
 const maxSilence = 24 * 3600_000;
 
 /** Records that a part of the control plane has stopped, if its last renewals are compacted. */
-function takeLeader(facts: TimelineFacts, place: Place, write: Write): void {
+function takeLeader(facts: TimelineFacts, place: Place, write: HistoryWrite): void {
   const time = renewalTime(write);
   const silence = facts.controlPlaneTime - (time ?? Number.NaN);
   const isKnown = facts.changes.some(({ cause }) => cause.action === 'silent' && equalBytes(cause.key, write.key));
@@ -205,7 +206,7 @@ function takeState(
   { scalings, pending, pods }: { scalings: Map<string, Scaling[]>; pending: (() => void)[]; pods: PodCounts },
 ): number | undefined {
   const id = latin1FromBytes(key);
-  const write: Write = {
+  const write: HistoryWrite = {
     key,
     id,
     revision: facts.until,
@@ -278,8 +279,8 @@ function failureOf({ resource }: Place, object: JsonObject) {
 }
 
 /** Returns the entries of `managedFields` that are neither a status nor from Kubernetes itself. */
-function ownEntries(object: JsonObject): readonly FieldsEntry[] {
-  return fieldsEntries(object).filter(
+function ownEntries(object: JsonObject): readonly ManagedFieldsEntry[] {
+  return managedFieldsEntries(object).filter(
     ({ manager }) => manager.subresource !== 'status' && !systemWriter.test(manager.name),
   );
 }
@@ -326,7 +327,7 @@ async function readOpenings(
     time: timeOf(entry),
     writer: entry.manager.name.slice(0, maxName),
   }));
-  const [only, ...others] = fieldsEntries(object).filter(({ manager }) => !manager.subresource);
+  const [only, ...others] = managedFieldsEntries(object).filter(({ manager }) => !manager.subresource);
   const systemCreator = entries.length === 0 && others.length === 0 ? only?.manager.name : undefined;
   // Somebody else can have changed a different field in the same second.
   const isAuthor = ({ entry, time }: (typeof entries)[number], opening: Opening) =>
@@ -466,7 +467,7 @@ const fieldsOfTools = new Map([
 export function addAudited(facts: TimelineFacts, entries: readonly AuditEntry[], from: number, registry: string): void {
   const byId = groupBy(facts.changes, ({ id }) => id);
   for (const entry of entries) {
-    const key = bytesFromText(`${registry}/${keyPathOf(entry)}`);
+    const key = bytesFromText(`${registry}/${keyPathOfAuditEntry(entry)}`);
     const place = placeOf(key, facts.source.etcdPrefixes);
     const isCompacted = entry.from >= from && entry.to <= (facts.clock.first ?? entry.to) + tolerance;
     if (

@@ -4,7 +4,7 @@
  */
 
 import { equalBytes, indexOfBytes } from '../../../base/bytes';
-import type { Write } from '../../../keyspace/writeHistory';
+import type { HistoryWrite } from '../../../keyspace/writeHistory';
 import { childOf, textAt, timeAt } from '../../../kubernetes/json';
 import { systemWriter } from '../../alarmingChanges';
 import type { Change } from './change';
@@ -38,7 +38,7 @@ function isBurst({ clock }: TimelineFacts, subject: Subject, max: number): boole
 }
 
 /** Returns true if the write belongs to the line of a hot key, and needs no other rule. */
-export function takeHot(facts: TimelineFacts, subject: Subject, write: Write): boolean {
+export function takeHot(facts: TimelineFacts, subject: Subject, write: HistoryWrite): boolean {
   if (write.action !== 'changed') {
     return false;
   }
@@ -83,7 +83,7 @@ function holderIn(value: Uint8Array | undefined): string | undefined {
   return textAt(objectIn(value, fieldsFor.lease), 'spec', 'holderIdentity');
 }
 
-export function takeLease(facts: TimelineFacts, subject: Subject, write: Write): void {
+export function takeLease(facts: TimelineFacts, subject: Subject, write: HistoryWrite): void {
   const namespace = subject.place?.namespace;
   if (write.action === 'deleted') {
     facts.leases.delete(write.id);
@@ -157,7 +157,7 @@ const marks = [Buffer.from('Warning'), Buffer.from('Preempted')];
 const maxWarnings = 2000;
 const warningStride = 32;
 
-export function takeEvent(facts: TimelineFacts, subject: Subject, write: Write): void {
+export function takeEvent(facts: TimelineFacts, subject: Subject, write: HistoryWrite): void {
   const isFlood = write.action !== 'deleted' && takeFlood(facts, subject, write);
   // A real outage can be a flood, too.
   if (subject.place && write.action !== 'deleted' && (!isFlood || (facts.events.hot?.times ?? 0) < maxWarnings)) {
@@ -166,7 +166,7 @@ export function takeEvent(facts: TimelineFacts, subject: Subject, write: Write):
   facts.routine.events += Number(!isFlood);
 }
 
-function takeFlood(facts: TimelineFacts, subject: Subject, write: Write): boolean {
+function takeFlood(facts: TimelineFacts, subject: Subject, write: HistoryWrite): boolean {
   const { events } = facts;
   const wasFlood = events.burst >= floodEvents;
   const isFlood = !facts.isDifference && isBurst(facts, events, floodEvents);
@@ -197,7 +197,7 @@ function takeFlood(facts: TimelineFacts, subject: Subject, write: Write): boolea
  * Notes a Warning event, or one about a preemption, which is of the type Normal.
  * @param isState True if it is not read from a write, so that only its own times count.
  */
-export function takeWarning(facts: TimelineFacts, { registry }: Place, write: Write, isState = false): void {
+export function takeWarning(facts: TimelineFacts, { registry }: Place, write: HistoryWrite, isState = false): void {
   const { warnings, routine } = facts;
   const value = warnings.size < maxWarnings || routine.events % warningStride === 0 ? write.value() : undefined;
   const event = value && marks.some(mark => indexOfBytes(value, mark) >= 0) ? objectIn(value) : undefined;

@@ -3,7 +3,7 @@
  */
 
 import { yieldIfDue } from '../../../base/eventLoop';
-import type { Write } from '../../../keyspace/writeHistory';
+import type { HistoryWrite } from '../../../keyspace/writeHistory';
 import { type JsonObject, listAt, textAt, timeAt } from '../../../kubernetes/json';
 import { systemWriter } from '../../alarmingChanges';
 import { personalWriter } from './changeRisk';
@@ -57,7 +57,7 @@ const maxNewService = 3600_000;
  * Notes what a write shows about the health of its object. Returns true if the write has become part of a change.
  * @param root The id of its workload; required for a new Pod.
  */
-export function observe(facts: TimelineFacts, subject: Subject, write: Write, root = ''): boolean {
+export function observe(facts: TimelineFacts, subject: Subject, write: HistoryWrite, root = ''): boolean {
   const { place } = subject;
   const value = write.value();
   if (place?.resource === 'nodes' && value) {
@@ -85,7 +85,12 @@ export function observe(facts: TimelineFacts, subject: Subject, write: Write, ro
 }
 
 /** Ends the problem of an object that is gone or terminating. */
-function observeRemoval(facts: TimelineFacts, subject: Subject, write: Write, value: Uint8Array | undefined): void {
+function observeRemoval(
+  facts: TimelineFacts,
+  subject: Subject,
+  write: HistoryWrite,
+  value: Uint8Array | undefined,
+): void {
   const { place } = subject;
   // If the Service still exists, it has lost the endpoints of this slice.
   const old = place?.resource === 'endpointslices' && !subject.problem ? objectIn(write.before()) : undefined;
@@ -98,7 +103,7 @@ function observeRemoval(facts: TimelineFacts, subject: Subject, write: Write, va
   endProblem(subject, facts.momentOf(write));
 }
 
-function observeSlice(facts: TimelineFacts, subject: Subject, write: Write, value: Uint8Array): void {
+function observeSlice(facts: TimelineFacts, subject: Subject, write: HistoryWrite, value: Uint8Array): void {
   const slice = objectIn(value);
   const old = slice && !subject.problem && signOfSlice(slice) ? objectIn(write.before(), fieldsFor.state) : undefined;
   if (slice && old && hasEndpoints(old)) {
@@ -112,7 +117,7 @@ function observeSlice(facts: TimelineFacts, subject: Subject, write: Write, valu
 }
 
 /** Adds the problem that ends when a controller writes the first status long after a change of its workload. */
-function observeLateAnswer(facts: TimelineFacts, subject: Subject, write: Write): void {
+function observeLateAnswer(facts: TimelineFacts, subject: Subject, write: HistoryWrite): void {
   const last = facts.unsettled.get(write.id)?.write;
   const start = subject.changedAt ?? {};
   const isLate =
@@ -137,7 +142,13 @@ function makeRoom(unsettled: TimelineFacts['unsettled']): void {
   }
 }
 
-function observePod(facts: TimelineFacts, subject: Subject, write: Write, value: Uint8Array, root: string): void {
+function observePod(
+  facts: TimelineFacts,
+  subject: Subject,
+  write: HistoryWrite,
+  value: Uint8Array,
+  root: string,
+): void {
   const { isReady, isFinished, hasReason } = readinessOf(value);
   if (write.action === 'created') {
     subject.starting = { root, created: facts.momentOf(write) };
@@ -180,7 +191,7 @@ function observePod(facts: TimelineFacts, subject: Subject, write: Write, value:
 export function observeContest(
   facts: TimelineFacts,
   { place, changes = [] }: Subject,
-  write: Write,
+  write: HistoryWrite,
   { writer, fields = [] }: Opening,
 ): void {
   if (
@@ -240,7 +251,7 @@ function endProblem(subject: Subject, end: Moment): void {
 function addProblem(
   facts: TimelineFacts,
   subject: Subject,
-  { key, revision }: Write,
+  { key, revision }: HistoryWrite,
   object: JsonObject,
   { symptom, reason, message, missing, isUnnoticed, hasNeverWorked }: Sign,
   start: Moment,
@@ -324,7 +335,7 @@ export async function settle(facts: TimelineFacts): Promise<void> {
 export function observeState(
   facts: TimelineFacts,
   subject: Subject,
-  write: Write,
+  write: HistoryWrite,
   object: JsonObject,
   changedAt?: Moment,
 ): void {
@@ -372,7 +383,7 @@ const podOwnerId = ({ registry, namespace }: Place, owner: string) => `${registr
 export function observeLostPods(
   facts: TimelineFacts,
   subject: Subject,
-  write: Write,
+  write: HistoryWrite,
   workload: JsonObject,
   missing: number,
 ): void {
@@ -391,7 +402,13 @@ export function observeLostPods(
 const minSilence = 5000;
 
 /** A node that fails is a change: it explains the problems of its Pods, and nothing in etcd explains it. */
-function observeNode(facts: TimelineFacts, subject: Subject, place: Place, write: Write, value: Uint8Array): boolean {
+function observeNode(
+  facts: TimelineFacts,
+  subject: Subject,
+  place: Place,
+  write: HistoryWrite,
+  value: Uint8Array,
+): boolean {
   const id = idOf(place.registry, { ...place, kind: 'Node' });
   const failure = subject.changes?.find(({ cause }) => cause.action === 'failed');
   const { isReady } = readinessOf(value);

@@ -1,5 +1,5 @@
 import type { RevisionClock } from '../../../keyspace/revisionClock';
-import type { Write } from '../../../keyspace/writeHistory';
+import type { HistoryWrite } from '../../../keyspace/writeHistory';
 import { timeAt } from '../../../kubernetes/json';
 import type { TimelineLine } from '../../changeTimeline';
 import { fieldsFor, objectIn } from './writtenObject';
@@ -25,7 +25,7 @@ export class TimelineClock {
   /** The time of the first renewal in the span. */
   first: number | undefined;
   private time: number | undefined;
-  private unread: Write | undefined;
+  private unread: HistoryWrite | undefined;
   private renewals = 0;
   private waiting: RenewalsAround | undefined;
 
@@ -36,7 +36,7 @@ export class TimelineClock {
     return this.time;
   }
 
-  sawRenewal(write: Write): void {
+  sawRenewal(write: HistoryWrite): void {
     this.unread = write;
     if (this.waiting) {
       this.waiting.to = renewalTime(write);
@@ -53,7 +53,7 @@ export class TimelineClock {
   }
 
   /** If there are no Leases, takes the time from the responses of the cluster in which a revision was seen. */
-  sawRevision(write: Write): void {
+  sawRevision(write: HistoryWrite): void {
     if (this.responses && this.renewals === 0) {
       this.time = this.responses.timeOf(write.revision)?.from ?? this.time;
     }
@@ -75,7 +75,7 @@ export class TimelineClock {
   }
 
   /** Returns the earliest time of the current write. */
-  notBefore({ revision }: Write): number | undefined {
+  notBefore({ revision }: HistoryWrite): number | undefined {
     return this.spanOf(revision, { from: this.now() }).from;
   }
 
@@ -107,6 +107,6 @@ export class TimelineClock {
   }
 }
 
-export function renewalTime(write: Write): number | undefined {
+export function renewalTime(write: HistoryWrite): number | undefined {
   return timeAt(objectIn(write.value(), fieldsFor.lease), 'spec', 'renewTime');
 }

@@ -5,12 +5,12 @@
 
 import { LRUCache } from 'lru-cache';
 import { bytesFromText } from '../../../base/bytes';
-import type { Write, WriteHistory } from '../../../keyspace/writeHistory';
+import type { HistoryWrite, WriteHistory } from '../../../keyspace/writeHistory';
 import { describeChange, type ValueChange } from '../../../kubernetes/describeChange';
 import type { FieldChange } from '../../../kubernetes/fieldChange';
 import { isCompanion, isRestart } from '../../../kubernetes/fieldChanges';
 import { fieldAt, type JsonObject, type JsonValue, listAt, textAt } from '../../../kubernetes/json';
-import { distinctKind, kindOfKey, placesOf } from '../../../kubernetes/objectKinds';
+import { distinctKind, kindOfKey, placesOfKind } from '../../../kubernetes/objectKinds';
 import { type KindReading, parseObjectQuery } from '../../../kubernetes/objectQuery';
 import { describeGroupedKey, objectOfKey } from '../../../kubernetes/registryObjects';
 import { type EtcdPrefixes, type RegistryKey, registryOfKey } from '../../../kubernetes/registryPath';
@@ -48,7 +48,7 @@ export function placeOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Place | un
 export interface Subject {
   /** Undefined outside of Kubernetes. */
   readonly place: Place | undefined;
-  readonly take: (facts: TimelineFacts, subject: Subject, write: Write) => void;
+  readonly take: (facts: TimelineFacts, subject: Subject, write: HistoryWrite) => void;
   /** The number of writes since `burstStart`. */
   burst: number;
   burstStart: number | undefined;
@@ -76,8 +76,8 @@ export interface Subject {
 }
 
 export interface Renewals {
-  readonly first: Write;
-  last: Write;
+  readonly first: HistoryWrite;
+  last: HistoryWrite;
   count: number;
   holder?: string | undefined;
 }
@@ -188,7 +188,7 @@ export class TimelineFacts {
   /** The last Pods of each workload that became ready. */
   readonly starts = createCache<readonly { readonly created: Moment; readonly ready: Moment }[]>(4 * mebibyte);
   /** The objects whose last state shows whether they are unhealthy, by the id of their keys. */
-  readonly unsettled = new Map<string, { readonly subject: Subject; write: Write }>();
+  readonly unsettled = new Map<string, { readonly subject: Subject; write: HistoryWrite }>();
   /**
    * The workloads that wait for Pods at the end of the span, too briefly to call it a problem: for how many
    * milliseconds.
@@ -245,22 +245,22 @@ export class TimelineFacts {
   }
 
   /** @param time What the object itself has recorded. */
-  momentOf({ revision }: Write, time?: number): Moment {
+  momentOf({ revision }: HistoryWrite, time?: number): Moment {
     return this.isDifference ? { time } : { revision, time: time ?? this.clock.now() };
   }
 
   /** Returns the change if it can still explain a write. */
-  active(change: Change | undefined, write: Write, delay = maxDelay): Change | undefined {
+  active(change: Change | undefined, write: HistoryWrite, delay = maxDelay): Change | undefined {
     const isActive = change && (this.isDifference || !hasPause(change.last, this.momentOf(write), delay));
     return isActive && !change.isDropped ? change : undefined;
   }
 
   /** Returns the newest of the given changes that can still explain a write. */
-  latest(write: Write, changes: readonly (Change | undefined)[]): Change | undefined {
+  latest(write: HistoryWrite, changes: readonly (Change | undefined)[]): Change | undefined {
     return changes.reduce((a, b) => (b && b.number > (a?.number ?? -1) && this.active(b, write) ? b : a), undefined);
   }
 
-  add(change: Change, { place }: Subject, write: Write): void {
+  add(change: Change, { place }: Subject, write: HistoryWrite): void {
     change.add(write, this.isDifference ? undefined : this.clock.now());
     change.isWanted ||= this.isWanted(place);
   }
@@ -269,7 +269,7 @@ export class TimelineFacts {
    * Records a change.
    * @param group See `Change.group`. If it has too many changes, the last of them is returned, and counts this one.
    */
-  open(subject: Subject, write: Write, group: string, opening: () => Opening, kind?: string): Change {
+  open(subject: Subject, write: HistoryWrite, group: string, opening: () => Opening, kind?: string): Change {
     // Writes that a filter excludes are grouped separately from those that it includes.
     const id = group && `${this.isWanted(subject.place)} ${group}`;
     const { change: last, count = 0 } = this.groups.get(id) ?? {};
@@ -363,7 +363,7 @@ export class TimelineFacts {
   }
 
   /** Returns true if the value records an earlier write than this one, as after a restore. */
-  private isRewritten(write: Write, { action, time }: Opening): boolean {
+  private isRewritten(write: HistoryWrite, { action, time }: Opening): boolean {
     const recordsTime = action === 'created' || action === 'changed' || action === 'restarted';
     const isRecorded = time !== undefined && !this.isDifference && recordsTime;
     return (
@@ -438,7 +438,7 @@ export function nameObject(state: JsonObject): TimelineObject {
 }
 
 export function keyOf(registry: string, object: TimelineObject): Uint8Array | undefined {
-  const [path] = placesOf(object).paths;
+  const [path] = placesOfKind(object).paths;
   return path === undefined ? undefined : bytesFromText(`${registry}/${path}`);
 }
 

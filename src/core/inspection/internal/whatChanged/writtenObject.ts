@@ -16,7 +16,7 @@ import {
   textAt,
 } from '../../../kubernetes/json';
 import { managedFieldsBytes } from '../../../kubernetes/managedFieldsBytes';
-import { hasEnvelope, readerOfMessage } from '../../../kubernetes/objectEnvelope';
+import { hasEnvelope, readerInsideEnvelope } from '../../../kubernetes/objectEnvelope';
 import type { DecodingCheck } from '../../../kubernetes/schema';
 import { wholeObject } from '../../../kubernetes/shownValue';
 import { type WireReader, wireType } from '../../../kubernetes/wireReader';
@@ -96,7 +96,7 @@ function section(reader: WireReader, number: number): readonly [number, number] 
 }
 
 function readSections(value: Uint8Array): Sections | undefined {
-  const reader = readerOfMessage(value);
+  const reader = readerInsideEnvelope(value);
   const start = reader.position;
   const managed = managedFieldsBytes(reader);
   reader.position = start;

@@ -1,15 +1,15 @@
 import { bytesFromText } from '../../../base/bytes';
 import { presentItems } from '../../../base/collections';
 import type { DecodedValue, ValueFormat } from '../../decodedValue';
-import { corruptions } from '../../decodingProblem';
+import { corruptionProblems } from '../../decodingProblem';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue, objectAt, textAt } from '../../json';
 import { withoutMetadataField } from '../../objectCopies';
-import { groupOf, placeOfKey } from '../../objectKinds';
+import { groupOfApiVersion, placeOfKey } from '../../objectKinds';
 import { describeStoredKey } from '../../registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../registryPath';
 import { renderJson, renderYaml } from '../../renderValue';
 import { findKind } from '../../schema';
-import { entryOf, type MapNode, type TextNode, valueOfNode } from '../../textNode';
+import { entryOf, type MapNode, type TextNode, valueOfTextNode } from '../../textNode';
 import { checkCborNumbers, editCbor } from '../cbor/editCbor';
 import { type Creation, completeObject } from '../create/createdObject';
 import { checkIdentity, checkPlace, readTypeMeta, textOfEntry } from './checkIdentity';
@@ -81,7 +81,7 @@ export function encodeEdit(
   const { format } = decoded;
   const object = decoded.object ?? largeYaml(decoded);
   // A write would lose the parts that could not be read.
-  const isCorrupted = decoded.problem !== undefined && corruptions.has(decoded.problem.code);
+  const isCorrupted = decoded.problem !== undefined && corruptionProblems.has(decoded.problem.code);
   if (object === undefined || isCorrupted || !editableFormats.has(format)) {
     problems.fail('notEditable', { start: 0, end: 0 });
   }
@@ -95,7 +95,7 @@ export function encodeEdit(
 /** Returns the object of a stored YAML text that is too large for `decodeValue` to parse. */
 function largeYaml({ format, text }: DecodedValue): JsonValue | undefined {
   return format === 'yaml' && text !== undefined
-    ? valueOfNode(readText(text, 'yaml', new ProblemList(text)))
+    ? valueOfTextNode(readText(text, 'yaml', new ProblemList(text)))
     : undefined;
 }
 
@@ -125,7 +125,7 @@ function editDocument(
   options: EditOptions,
   problems: ProblemList,
 ): Uint8Array {
-  let after = valueOfNode(node);
+  let after = valueOfTextNode(node);
   if (isJsonObject(before) && apiVersion !== undefined && kind !== undefined) {
     const object = objectNode(node, problems);
     checkType(object, { apiVersion, kind, mayChangeVersion: true }, problems);
@@ -158,7 +158,7 @@ function checkType(
   // The group identifies the owner of the object, so the version may change. But the fields of a protobuf message
   // belong to one version.
   const isSame = stored.mayChangeVersion
-    ? groupOf(given?.apiVersion) === groupOf(stored.apiVersion)
+    ? groupOfApiVersion(given?.apiVersion) === groupOfApiVersion(stored.apiVersion)
     : given?.apiVersion === stored.apiVersion;
   if (given && !isSame) {
     problems.add('apiVersionChanged', entryOf(node, 'apiVersion')?.value ?? node, { name: 'apiVersion' });
@@ -282,7 +282,7 @@ export function encodeNew(
   if (type === undefined) {
     checkFields(node, typeMeta, undefined, problems);
     problems.throwIfAny();
-    return bytesFromText(`${writeCompactJson(sorted(complete(valueOfNode(node) as JsonObject)))}\n`);
+    return bytesFromText(`${writeCompactJson(sorted(complete(valueOfTextNode(node) as JsonObject)))}\n`);
   }
   const object = readObject(type, node, undefined, problems);
   if (creation && type.name === 'core.v1.Service') {

@@ -1,7 +1,7 @@
 import { type Node, parseTree } from 'jsonc-parser';
 import { problemOf } from '../../decodingProblem';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../../json';
-import { type TextEntry, type TextNode, valueOfNode } from '../../textNode';
+import { type TextEntry, type TextNode, valueOfTextNode } from '../../textNode';
 import { parseJson } from '../parseJson';
 import { matchElements } from './matchElements';
 import { exact } from './plainScalar';
@@ -107,7 +107,7 @@ function quotedJson(text: string): string {
  */
 export function editJsonText(text: string, value: JsonValue): string {
   const node = nodesOfJson(text);
-  return edited(text, node, valueOfNode(node), value);
+  return edited(text, node, valueOfTextNode(node), value);
 }
 
 /** @param before the value of the node. */

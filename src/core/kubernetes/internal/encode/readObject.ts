@@ -9,7 +9,7 @@ import { childOf, type JsonObject, type JsonValue, setProperty } from '../../jso
 import { nearestName } from '../../nearestName';
 import { canonicalQuantity } from '../../quantity';
 import type { FieldType, MessageType } from '../../schema';
-import { isNull, type MapNode, type TextNode, valueOfNode } from '../../textNode';
+import { isNull, type MapNode, type TextNode, valueOfTextNode } from '../../textNode';
 import { emptyList, isZero, onlyField, printAbsent, zeroOf } from '../protobuf/goTime';
 import { exact } from './plainScalar';
 import type { ProblemList } from './problemList';
@@ -113,7 +113,7 @@ class ObjectReader {
       return this.message(field.message, node, before);
     }
     if (field.type === 'RawJson') {
-      return valueOfNode(node);
+      return valueOfTextNode(node);
     }
     if (node.kind !== 'scalar') {
       return this.wrong(node, expectedOf[field.type]);

@@ -4,7 +4,7 @@ import type { Root } from 'protobufjs';
 import { EtcdscopeError, hasCode } from '../../../base/errors';
 import { fileVersion, fullPath, readRegularFile, statRegularFile } from '../../../base/regularFile';
 import { readTextFile } from '../../../base/textFile';
-import { registryOf, type SchemaFile } from '../../messageType';
+import { type MessageSchemaFile, messageTypeRegistry } from '../../messageType';
 
 /** Maximum size in bytes of a file with all its imports. */
 const maxBytes = 8 * 1024 * 1024;
@@ -19,12 +19,12 @@ const maxFiles = 500;
  * @throws EtcdscopeError `file.unreadable` with `file: 'protobuf'`, the `path`, and as `reason` that of
  * `readRegularFile`, `notProto` with the `line` if it is known, or `notDescriptors`.
  */
-export async function readSchemaFile(path: string): Promise<SchemaFile> {
+export async function readSchemaFile(path: string): Promise<MessageSchemaFile> {
   const isProto = path.endsWith('.proto');
   try {
     const { descriptors, ...files } = isProto ? await readProtoFiles(fullPath(path)) : await readDescriptorSet(path);
     const schema = { descriptors, digest: createHash('sha256').update(descriptors).digest('hex') };
-    const messageNames = [...registryOf(schema)]
+    const messageNames = [...messageTypeRegistry(schema)]
       .filter(
         type => type.kind === 'message' && type.fields.length > 0 && !type.typeName.startsWith('google.protobuf.'),
       )

@@ -1,9 +1,9 @@
-import { type ChangedFields, isSameOrder, maxNamed, namesInOrder } from '../../mergeChanges';
+import { isSameOrder, type MergedFields, maxNamed, namesInOrder } from '../../mergeChanges';
 import { shownPathText } from '../../shownValue';
 import { writeJsonLike } from './writeJsonLike';
 import { WrittenJsonReader, type WrittenMember, type WrittenValue } from './writtenJson';
 
-export interface MergedJson extends ChangedFields {
+export interface MergedJson extends MergedFields {
   /** Has the changes of both, and the values of `mine` for the conflicts. */
   readonly text: string;
 }
@@ -11,7 +11,7 @@ export interface MergedJson extends ChangedFields {
 /** Undefined for a field that does not exist. */
 type Value = WrittenValue | undefined;
 type Fields = ReadonlyMap<string, WrittenMember>;
-type FieldPaths = Record<keyof ChangedFields, (readonly string[])[]>;
+type FieldPaths = Record<keyof MergedFields, (readonly string[])[]>;
 
 /**
  * Applies the changes from `before` to `mine` to `theirs`, field by field. A list counts as one field, because nothing

@@ -15,7 +15,7 @@
 
 import type { UnknownField } from '../../decodedValue';
 import type { Problem } from '../../decodingProblem';
-import { corruptions, maxNesting, ProblemError } from '../../decodingProblem';
+import { corruptionProblems, maxNesting, ProblemError } from '../../decodingProblem';
 import { skippedField } from '../../fieldSelection';
 import type { JsonValue } from '../../json';
 import { isJsonObject, pathText, setProperty } from '../../json';
@@ -155,7 +155,7 @@ class Decoder {
     try {
       this.readFields(type, object);
     } catch (error) {
-      if (!this.keepsReadable || !(error instanceof ProblemError) || !corruptions.has(error.code)) {
+      if (!this.keepsReadable || !(error instanceof ProblemError) || !corruptionProblems.has(error.code)) {
         throw error;
       }
       this.problem = { code: error.code, offset: error.offset };

@@ -6,7 +6,7 @@ import {
   type FieldPlace,
   type LocatedObject,
   type LocatedReferences,
-  maxLocated,
+  maxReferenceTextLength,
   sayingFields,
 } from '../../referencesInText';
 import type { EtcdPrefixes } from '../../registryPath';
@@ -47,7 +47,7 @@ export function findReferences(
  * the text is too long, or nested deeper than any object.
  */
 export function locateFields(text: string): LocatedObject | undefined {
-  if (text.length > maxLocated) {
+  if (text.length > maxReferenceTextLength) {
     return undefined;
   }
   try {

@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../../base/collections';
-import { patternOf, type TextQuery } from '../../valueQuery';
+import { patternOfQuery, type TextQuery } from '../../valueQuery';
 
 /** A match in a text. Positions in UTF-16 code units. */
 export interface TextMatch {
@@ -28,7 +28,7 @@ const patterns = new WeakMap<TextQuery, RegExp>();
  * @throws EtcdscopeError `search.badPattern`.
  */
 export function textMatches(query: TextQuery): (text: string) => Iterable<TextMatch> {
-  const pattern = getOrCreate(patterns, query, () => patternOf(query));
+  const pattern = getOrCreate(patterns, query, () => patternOfQuery(query));
   return text => {
     const written = matchesOf(text, pattern);
     const unescaped = beginsJson.test(text) ? withoutEscapes(text) : undefined;

@@ -14,7 +14,7 @@ import {
   objectsAt,
   setProperty,
 } from '../../json';
-import { type FormatName, stringFormats } from '../../stringFormats';
+import { type StringFormatName, stringFormats } from '../../stringFormats';
 import { type Field, newFindings } from './checkedField';
 import { goPattern } from './goPattern';
 import { identityOf, range, unique } from './rules';
@@ -120,7 +120,7 @@ function checkNumber(schema: JsonObject, field: Field): void {
   }
 }
 
-const schemaFormats = new Map<JsonValue | undefined, FormatName>([
+const schemaFormats = new Map<JsonValue | undefined, StringFormatName>([
   ['date-time', 'dateTime'],
   ['datetime', 'dateTime'],
   ['byte', 'base64'],

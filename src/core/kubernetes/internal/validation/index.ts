@@ -1,4 +1,4 @@
 export type { Refusal, RefusalCode, Unchecked, UncheckedReason, Validation } from '../../refusal';
-export type { FormatName } from '../../stringFormats';
+export type { StringFormatName as FormatName } from '../../stringFormats';
 export { type FieldFacts, fieldFacts } from './messageRules';
 export { validateObject } from './validateObject';

@@ -5,7 +5,7 @@
 
 import { equalJson, isJsonObject, type JsonValue, pathText } from '../../json';
 import { quantityNumber } from '../../quantity';
-import { type FormatName, stringFormats } from '../../stringFormats';
+import { type StringFormatName, stringFormats } from '../../stringFormats';
 import type { Field } from './checkedField';
 
 export interface Rule {
@@ -86,7 +86,7 @@ export function oneOf(text: string | readonly string[]): Rule {
   return Object.assign(rule, { values: values.filter(value => value !== '') });
 }
 
-export function format(name: FormatName, prepare = (text: string) => text): Rule {
+export function format(name: StringFormatName, prepare = (text: string) => text): Rule {
   return field =>
     typeof field.value === 'string' && !stringFormats[name](prepare(field.value))
       ? field.refuse('format', { format: name })

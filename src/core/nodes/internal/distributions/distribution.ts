@@ -5,7 +5,7 @@ import type { NodeProfile } from '../../nodeProfile';
 import type { ClientFiles, NodeSetup, Peer } from '../../nodeSetup';
 import type { NodeStep } from '../../nodeStep';
 import type { Rejoin } from '../../planRejoin';
-import type { Restore, RestoreSteps } from '../../planRestore';
+import type { RestoreInput, RestoreSteps } from '../../planRestore';
 import type { Driver } from '../drivers/driver';
 
 /** What logs and files show of a member whose node was not probed. */
@@ -36,7 +36,7 @@ export interface Distribution extends DistributionLayout {
   /** Returns the command that prints the log of etcd, if one does. */
   readonly writeLogCommand?: (node: NodeSetup) => string;
   readonly driver: Driver;
-  planRestore(restore: Restore): RestoreSteps;
+  planRestore(restore: RestoreInput): RestoreSteps;
   /** Returns the steps that give a member a new copy of the data. Its old files are kept. */
   planRejoin(rejoin: Rejoin): readonly NodeStep[];
   /** Undefined if its steps are only printed. */

@@ -5,13 +5,13 @@
  */
 
 import { shellWord } from '../../../base/shellQuoting';
-import { createWorkFolder, findWorkFolder, snapshotFile } from '../../nodePaths';
+import { createWorkFolder, findWorkFolder, nodeSnapshotFile } from '../../nodePaths';
 import type { NodeSetup } from '../../nodeSetup';
 import { type NodeStep, stepsOn } from '../../nodeStep';
 import type { Rejoin } from '../../planRejoin';
-import { prepareFirstNode, type Restore, type RestoreSteps } from '../../planRestore';
+import { prepareFirstNode, type RestoreInput, type RestoreSteps } from '../../planRestore';
 import { maxWaitSeconds, requireCondition, requireTrusted, waitUntil } from '../../scriptGuards';
-import { hostOf } from '../../urlParts';
+import { hostOfUrl } from '../../urlParts';
 import { commonDriver, requireStopped, runAsRootOn } from '../drivers/commonDriver';
 import { awaitRevision } from '../drivers/controlPlaneSteps';
 import type { Driver } from '../drivers/driver';
@@ -76,7 +76,7 @@ const driver: Driver = {
   setAside: () => [requireStopped, '[ ! -e "$data" ] || mv -T "$data" "$data.before-$run"'],
   // It skips the folders that an archive lacks, so the certificates of the node stay.
   resetCluster: () => [
-    `ln -f ${snapshotFile} "$work/etcd-snapshot.db"`,
+    `ln -f ${nodeSnapshotFile} "$work/etcd-snapshot.db"`,
     'tar -C "$work" -czf "$work/restore.tar.gz" etcd-snapshot.db k0s.yaml',
     `${program} restore ${dataOption} --config-out="$work/restored.yaml" "$work/restore.tar.gz"`,
   ],
@@ -97,7 +97,7 @@ const driver: Driver = {
   removeMember: ({ listedUrl = '' }) => [
     // It waits for ever if its member is down.
     `members=$(timeout 60 ${program} etcd member-list ${dataOption})`,
-    `! echo "$members" | grep -qwF -e ${shellWord(listedUrl)} ||\n  ${program} etcd leave ${dataOption} --peer-address=${shellWord(hostOf(listedUrl))}`,
+    `! echo "$members" | grep -qwF -e ${shellWord(listedUrl)} ||\n  ${program} etcd leave ${dataOption} --peer-address=${shellWord(hostOfUrl(listedUrl))}`,
   ],
   start: () => [`systemctl start ${unit}`],
   restart: () => [`systemctl restart ${unit}`],
@@ -111,7 +111,7 @@ function join(node: NodeSetup, from: NodeSetup): readonly NodeStep[] {
 }
 
 /** `k0s restore` leaves one member, and does not raise the revision. */
-function planRestore(restore: Restore): RestoreSteps {
+function planRestore(restore: RestoreInput): RestoreSteps {
   const { nodes, file, minRevision } = restore;
   const [first, ...others] = nodes;
   const { copy, prepare } = prepareFirstNode(restore);

@@ -5,8 +5,8 @@ import { shellWord } from '../../../base/shellQuoting';
 import {
   kubeadmCertificateFolders,
   kubeadmCertificates,
+  kubeadmPkiFolder,
   manifestsFolder,
-  pkiFolder,
   stoppedManifestsFolder,
 } from '../../kubeadmLayout';
 import { createWorkFolder, findWorkFolder, usualDataDirectory } from '../../nodePaths';
@@ -15,7 +15,7 @@ import { stepsOn } from '../../nodeStep';
 import { rejoinWithEtcdctl } from '../../planRejoin';
 import { restoreEachMember } from '../../planRestore';
 import { isSimpleFlag, maxWaitSeconds, requireCondition, requireTrusted, waitUntil } from '../../scriptGuards';
-import { hostOf } from '../../urlParts';
+import { hostOfUrl } from '../../urlParts';
 import {
   checkDataOwner,
   checkRelease,
@@ -76,7 +76,7 @@ const endProcess: Commands = [
 
 /** Without a configuration, kubeadm takes the address of the default route, and fails if there is none. */
 function writeConfiguration({ name, peerUrl }: NodeSetup, ...lines: readonly string[]): Commands {
-  const ofNode = [`localAPIEndpoint: {advertiseAddress: ${hostOf(peerUrl)}}`, `nodeRegistration: {name: ${name}}`];
+  const ofNode = [`localAPIEndpoint: {advertiseAddress: ${hostOfUrl(peerUrl)}}`, `nodeRegistration: {name: ${name}}`];
   const words = [
     `"$api" 'kind: InitConfiguration' ${ofNode.map(shellWord).join(' ')}`,
     `--- "$api" 'kind: ClusterConfiguration' "kubernetesVersion: $(kubeadm version -o short)"`,
@@ -167,16 +167,18 @@ const driver: Driver = {
   copyAuthority: ({ node, from }, run) => {
     const folder = findWorkFolder(node, run);
     const store = `umask 077 && mkdir -p ${folder} && tar -x -C ${folder}`;
-    return [`${runAsRootOn(from, `tar -ch -C ${pkiFolder}/etcd ca.crt ca.key`)} |\n  ${runAsRootOn(node, store)}`];
+    return [
+      `${runAsRootOn(from, `tar -ch -C ${kubeadmPkiFolder}/etcd ca.crt ca.key`)} |\n  ${runAsRootOn(node, store)}`,
+    ];
   },
   installAuthority: ({ fingerprint }) => [
     requireCondition(
       `openssl x509 -in "$work/ca.crt" -noout -fingerprint -sha256 | grep -qF ${shellWord(fingerprint)}`,
       'The CA of the cluster is not in the work folder. Copy it first.',
     ),
-    `[ -e "$work/former" ] || { mkdir "$work/former" && cp -p ${pkiFolder}/etcd/ca.* "$work/former/"; }`,
-    `install -m 644 "$work/ca.crt" ${pkiFolder}/etcd/ca.crt`,
-    `[ ! -e "$work/ca.key" ] || mv -f "$work/ca.key" ${pkiFolder}/etcd/ca.key`,
+    `[ -e "$work/former" ] || { mkdir "$work/former" && cp -p ${kubeadmPkiFolder}/etcd/ca.* "$work/former/"; }`,
+    `install -m 644 "$work/ca.crt" ${kubeadmPkiFolder}/etcd/ca.crt`,
+    `[ ! -e "$work/ca.key" ] || mv -f "$work/ca.key" ${kubeadmPkiFolder}/etcd/ca.key`,
   ],
   // The keys of the CAs never change, and must not be spread.
   keepCertificates: () => [
@@ -190,20 +192,20 @@ const driver: Driver = {
     const { name, pair, ca } = kubeadmCertificates[role];
     return [
       'mkdir -p "$work/pki/etcd"',
-      `ln -sf ${pkiFolder}/${ca}.crt ${pkiFolder}/${ca}.key "$work/pki/${ca.replace(/ca$/, '')}"`,
-      String.raw`names=$(! openssl verify -no_check_time -CAfile ${pkiFolder}/${ca}.crt ${pkiFolder}/${pair}.crt >&2 ||
-  openssl x509 -in ${pkiFolder}/${pair}.crt -noout -ext subjectAltName | sed -nE 's/(DNS|IP Address):([^,]+)/"\2"/gp')`,
+      `ln -sf ${kubeadmPkiFolder}/${ca}.crt ${kubeadmPkiFolder}/${ca}.key "$work/pki/${ca.replace(/ca$/, '')}"`,
+      String.raw`names=$(! openssl verify -no_check_time -CAfile ${kubeadmPkiFolder}/${ca}.crt ${kubeadmPkiFolder}/${pair}.crt >&2 ||
+  openssl x509 -in ${kubeadmPkiFolder}/${pair}.crt -noout -ext subjectAltName | sed -nE 's/(DNS|IP Address):([^,]+)/"\2"/gp')`,
       ...writeConfiguration(
         node,
         '"certificatesDir: $work/pki" "apiServer: {certSANs: [$names]}" "etcd: {local: {serverCertSANs: [$names], peerCertSANs: [$names]}}"',
       ),
       `kubeadm init phase certs ${name} --config "$work/kubeadm.yaml"`,
-      `cat "$work/pki/${pair}.crt" >${pkiFolder}/${pair}.crt`,
-      `install -m 600 "$work/pki/${pair}.key" ${pkiFolder}/${pair}.key`,
+      `cat "$work/pki/${pair}.crt" >${kubeadmPkiFolder}/${pair}.crt`,
+      `install -m 600 "$work/pki/${pair}.key" ${kubeadmPkiFolder}/${pair}.key`,
     ];
   },
   changeAddress: ({ node, from }) => {
-    const to = hostOf(node.peerUrl);
+    const to = hostOfUrl(node.peerUrl);
     const files = `${manifestsFolder}/*.yaml /etc/kubernetes/*.conf /var/lib/kubelet/kubeadm-flags.env /etc/hosts`;
     return /^[\d.]+ [\w.]+$/.test(`${from} ${to}`)
       ? [
@@ -221,11 +223,11 @@ export const kubeadm: Distribution = {
   dataDirectory: usualDataDirectory,
   service: 'kubelet',
   manifests: manifestsFolder,
-  client: clientIn(`${pkiFolder}/etcd`, 'ca.crt', 'healthcheck-client'),
+  client: clientIn(`${kubeadmPkiFolder}/etcd`, 'ca.crt', 'healthcheck-client'),
   certificateFolders: kubeadmCertificateFolders,
   keyPrefix: '/registry/configmaps/kube-system/kubeadm-config',
   // kubeadm also issues the certificates of an etcd that runs as a unit.
-  isRecognized: ({ certificateFile, hasUnit }) => certificateFile.startsWith(`${pkiFolder}/etcd/`) && !hasUnit,
+  isRecognized: ({ certificateFile, hasUnit }) => certificateFile.startsWith(`${kubeadmPkiFolder}/etcd/`) && !hasUnit,
   words: /\bkubeadm\b|\/etc\/kubernetes\/manifests\/etcd\.yaml/,
   driver,
   planRestore: restoreEachMember,

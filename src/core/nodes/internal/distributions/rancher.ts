@@ -6,11 +6,11 @@
 
 import { shellWord } from '../../../base/shellQuoting';
 import type { DistributionLayout } from '../../distributionLayout';
-import { createWorkFolder, findServerFolder, snapshotFile } from '../../nodePaths';
+import { createWorkFolder, findServerFolder, nodeSnapshotFile } from '../../nodePaths';
 import type { NodeSetup } from '../../nodeSetup';
 import { type NodeStep, stepsOn } from '../../nodeStep';
 import { guardRejoin, type Rejoin } from '../../planRejoin';
-import { prepareFirstNode, type Restore, type RestoreSteps } from '../../planRestore';
+import { prepareFirstNode, type RestoreInput, type RestoreSteps } from '../../planRestore';
 import { requireCondition } from '../../scriptGuards';
 import { commonDriver, requireStopped } from '../drivers/commonDriver';
 import { awaitRevision } from '../drivers/controlPlaneSteps';
@@ -57,7 +57,7 @@ function createDriver(program: Program, unit: string): Driver {
             // The key with the certificates is named after the password in the token (pkg/cluster/storage.go).
             `token=$(cat "$work/token" 2>/dev/null || cat "${serverFolder}/token")`,
             `digest=$(printf %s "\${token#K10*::*:}" | sha256sum | cut -c-12)`,
-            `[ -n "$digest" ] && grep -qaF "/bootstrap/$digest" ${snapshotFile} ||\n  fail "The snapshot requires the token that the cluster had then. Write it to $work/token."`,
+            `[ -n "$digest" ] && grep -qaF "/bootstrap/$digest" ${nodeSnapshotFile} ||\n  fail "The snapshot requires the token that the cluster had then. Write it to $work/token."`,
           ],
     requireMajority: ({ through, minMembers }) =>
       through.length >= minMembers
@@ -78,7 +78,7 @@ function createDriver(program: Program, unit: string): Driver {
     // there.
     resetCluster: () => [
       `token=$(cat "$work/token" 2>/dev/null || cat "${serverFolder}/token")`,
-      `${program.toUpperCase()}_TOKEN=$token ${program} server --cluster-reset --cluster-reset-restore-path=${snapshotFile} --etcd-s3=false`,
+      `${program.toUpperCase()}_TOKEN=$token ${program} server --cluster-reset --cluster-reset-restore-path=${nodeSnapshotFile} --etcd-s3=false`,
       requireCondition(`[ -e "${databaseFolder}/reset-flag" ]`, 'The reset has not finished.'),
     ],
     start: () => [`systemctl start ${unit}`],
@@ -92,7 +92,7 @@ function createDriver(program: Program, unit: string): Driver {
   };
 }
 
-function planRestore(restore: Restore): RestoreSteps {
+function planRestore(restore: RestoreInput): RestoreSteps {
   const { nodes, file, minRevision } = restore;
   const [first, ...others] = nodes;
   const { copy, prepare } = prepareFirstNode(restore);

@@ -10,7 +10,7 @@ import { type NodeSetup, setupPlaceholders } from '../../nodeSetup';
 import { rejoinWithEtcdctl } from '../../planRejoin';
 import { restoreEachMember } from '../../planRestore';
 import { isSimpleFlag, requireCondition } from '../../scriptGuards';
-import { hostOf } from '../../urlParts';
+import { hostOfUrl } from '../../urlParts';
 import {
   checkDataOwner,
   checkRelease,
@@ -90,7 +90,7 @@ const driver: Driver = {
   prepare: ({ node }) =>
     presentItems([
       // Without a setting, the peer URL is at localhost.
-      node.peerUrl === setupPlaceholders.peerUrl || hostOf(node.peerUrl) === 'localhost'
+      node.peerUrl === setupPlaceholders.peerUrl || hostOfUrl(node.peerUrl) === 'localhost'
         ? undefined
         : requireCondition(
             `${readSetting('initial-advertise-peer-urls')} |\n  grep -qF -e ${shellWord(node.peerUrl)} -e '$' -e %`,

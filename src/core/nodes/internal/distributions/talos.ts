@@ -9,13 +9,13 @@ import { type NodeSetup, setupPlaceholders } from '../../nodeSetup';
 import { type NodeStep, stepsOn } from '../../nodeStep';
 import type { Rejoin } from '../../planRejoin';
 import { maxWaitSeconds, requireCondition, waitUntil } from '../../scriptGuards';
-import { hostOf } from '../../urlParts';
+import { hostOfUrl } from '../../urlParts';
 import { commonDriver } from '../drivers/commonDriver';
 import type { Driver } from '../drivers/driver';
 import type { Distribution } from './distribution';
 
 const talosctl = ({ host }: NodeSetup) => `talosctl --nodes=${shellWord(host || setupPlaceholders.host)}`;
-const talosctlAt = (endpoint: string) => `talosctl --nodes=${shellWord(hostOf(endpoint) || endpoint)}`;
+const talosctlAt = (endpoint: string) => `talosctl --nodes=${shellWord(hostOfUrl(endpoint) || endpoint)}`;
 const copyFolder = ({ name }: NodeSetup) => `"etcd-$run-"${shellWord(name.replaceAll('/', '_'))}`;
 
 const driver: Driver = {

@@ -5,11 +5,11 @@
 
 import { presentItems } from '../../../base/collections';
 import { shellWord, singleQuoted } from '../../../base/shellQuoting';
-import { createWorkFolder, findWorkFolder, snapshotFile } from '../../nodePaths';
+import { createWorkFolder, findWorkFolder, nodeSnapshotFile } from '../../nodePaths';
 import type { NodeSetup } from '../../nodeSetup';
 import type { ListedAs, NodeStep } from '../../nodeStep';
 import { checkFreeSpace, maxWaitSeconds, requireCondition, waitUntil } from '../../scriptGuards';
-import { hostOf, peerPortOf } from '../../urlParts';
+import { hostOfUrl, peerPortOfUrl } from '../../urlParts';
 import type { Commands, Driver } from './driver';
 import { launchCommand } from './launchCommand';
 
@@ -189,9 +189,9 @@ export const commonDriver = {
   checkLauncher: () => checkDataOwner,
   checkSnapshot: ({ bytes }) => [
     // The last 32 bytes of a snapshot are the SHA-256 of the rest.
-    `digest=$(tail -c 32 ${snapshotFile} | od -An -v -tx1 | tr -d ' \\n')`,
+    `digest=$(tail -c 32 ${nodeSnapshotFile} | od -An -v -tx1 | tr -d ' \\n')`,
     requireCondition(
-      `[ "$(head -c -32 ${snapshotFile} | sha256sum)" = "$digest  -" ]`,
+      `[ "$(head -c -32 ${nodeSnapshotFile} | sha256sum)" = "$digest  -" ]`,
       'The copy of the snapshot is missing or corrupted.',
     ),
     'as_owner mkdir -p -m 700 "$data"',
@@ -231,10 +231,10 @@ export const commonDriver = {
   requireGone: ({ peerUrls }) => [
     'command -v bash',
     ...peerUrls.flatMap(url =>
-      [peerPortOf(url), 22].map(port =>
+      [peerPortOfUrl(url), 22].map(port =>
         requireCondition(
-          `{ timeout 4 bash -c ': </dev/tcp/"$0"/${port}' ${shellWord(hostOf(url))} 2>&1; echo "status $?"; } |\n  grep -qE '^status 124|No route to host|is unreachable|not known|name resolution'`,
-          `${hostOf(url)} answers on port ${port}.`,
+          `{ timeout 4 bash -c ': </dev/tcp/"$0"/${port}' ${shellWord(hostOfUrl(url))} 2>&1; echo "status $?"; } |\n  grep -qE '^status 124|No route to host|is unreachable|not known|name resolution'`,
+          `${hostOfUrl(url)} answers on port ${port}.`,
         ),
       ),
     ),
@@ -243,7 +243,7 @@ export const commonDriver = {
     'command -v bash',
     ...peerUrls.map(url =>
       requireCondition(
-        `! timeout 4 bash -c ': </dev/tcp/"$0"/${peerPortOf(url)}' ${shellWord(hostOf(url))} 2>/dev/null`,
+        `! timeout 4 bash -c ': </dev/tcp/"$0"/${peerPortOfUrl(url)}' ${shellWord(hostOfUrl(url))} 2>/dev/null`,
         `Something listens at ${url}.`,
       ),
     ),
@@ -258,9 +258,9 @@ export const commonDriver = {
     requireCondition(`[ ! -e ${former} ]`, 'This plan was already carried out here.'),
     `as_owner rm -rf ${staged}`,
     // The owner cannot enter the work folder, so it gets the program and the snapshot as open files.
-    `chmod 644 ${snapshotFile}`,
+    `chmod 644 ${nodeSnapshotFile}`,
     [
-      `as_owner /proc/self/fd/3 snapshot restore /proc/self/fd/4 3<${etcdutl} 4<${snapshotFile} --data-dir=${staged}`,
+      `as_owner /proc/self/fd/3 snapshot restore /proc/self/fd/4 3<${etcdutl} 4<${nodeSnapshotFile} --data-dir=${staged}`,
       `--name=${shellWord(node.name)} --initial-advertise-peer-urls=${shellWord(node.peerUrl)}`,
       `--initial-cluster=${shellWord(initialCluster)}`,
       // A new token gives the cluster a new ID, so that members with old data cannot join.
@@ -269,7 +269,7 @@ export const commonDriver = {
     'touch "$work/staged"',
     'sync -f "$data" "$work"',
   ],
-  discardStaged: () => [`rm -f ${snapshotFile}`, `as_owner rm -rf ${staged}`],
+  discardStaged: () => [`rm -f ${nodeSnapshotFile}`, `as_owner rm -rf ${staged}`],
   setAside: () => [
     requireStopped,
     `[ ! -e ${member} ] || as_owner mv -T ${member} ${former}`,

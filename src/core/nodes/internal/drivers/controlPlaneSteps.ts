@@ -2,9 +2,9 @@
 
 import { shellWord } from '../../../base/shellQuoting';
 import {
-  adminConfiguration,
-  adminKubectl,
   findEncryptionConfiguration,
+  kubeadmAdminConfiguration,
+  kubeadmKubectl,
   manifestsFolder,
   stoppedManifestsFolder,
 } from '../../kubeadmLayout';
@@ -85,10 +85,14 @@ export const controlPlaneSteps = {
     `${isKubeletExpired} ||\n  systemctl try-restart 'kubelet.servic[e]'`,
   ],
   awaitKubectl: () => {
-    const works = `${adminKubectl} get --raw=/readyz </dev/null &&\n  ${adminKubectl} get namespace kube-system </dev/null`;
+    const works = `${kubeadmKubectl} get --raw=/readyz </dev/null &&\n  ${kubeadmKubectl} get namespace kube-system </dev/null`;
     return [
-      `[ ! -e ${adminConfiguration} ] || ${requireTrusted('kubectl')}`,
-      waitUntil(maxWaitSeconds.start, `[ ! -e ${adminConfiguration} ] ||\n  { ${works}; }`, 'kubectl does not work.'),
+      `[ ! -e ${kubeadmAdminConfiguration} ] || ${requireTrusted('kubectl')}`,
+      waitUntil(
+        maxWaitSeconds.start,
+        `[ ! -e ${kubeadmAdminConfiguration} ] ||\n  { ${works}; }`,
+        'kubectl does not work.',
+      ),
     ];
   },
 } satisfies Driver;

@@ -2,9 +2,9 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createPrivateFile, statRegularFile } from '../../../base/regularFile';
 import { archiveEntries } from '../../archiveEntries';
-import { formatOf, peekStreamStart } from '../../fileFormat';
+import { fileFormatOf, peekStreamStart } from '../../fileFormat';
 import { maxSegmentBytes } from '../../logFiles';
-import { requireSpace, unpackError } from '../../unpacking';
+import { requireSpaceToUnpack, unpackError } from '../../unpacking';
 import type { ArchiveEntry } from './archiveEntry';
 import { notUnpacked } from './notUnpacked';
 
@@ -37,7 +37,7 @@ export async function* unpackLogFiles({ path, folder }: LogArchive): AsyncGenera
     for await (const entry of archiveEntries(path, progress)) {
       const { name, content } = await chosenFrom(entry, names);
       if (name !== undefined) {
-        await requireSpace(folder, entry.size);
+        await requireSpaceToUnpack(folder, entry.size);
         await write({ ...entry, content }, join(folder, name));
       }
       yield progress.read / Math.max(1, size);
@@ -60,7 +60,7 @@ async function chosenFrom(
     return { name, content: entry.content };
   }
   const { start, content } = await peekStreamStart(entry.content);
-  return { name: formatOf(start) === 'database' ? names.nextSnapshot() : undefined, content };
+  return { name: fileFormatOf(start) === 'database' ? names.nextSnapshot() : undefined, content };
 }
 
 async function write({ content, modifiedAt }: ArchiveEntry, path: string): Promise<void> {

@@ -5,8 +5,8 @@ import { EtcdscopeError } from '../../../base/errors';
 import { openRegularFile } from '../../../base/regularFile';
 import { count } from '../../../base/shape';
 import { objectAt, tryParseJson } from '../../../kubernetes/json';
-import { isUnsupported } from '../../fileFormat';
-import { decompress, readFormat, tooLargeToUnpackError, unpackError } from '../../unpacking';
+import { isUnsupportedFormat } from '../../fileFormat';
+import { decompress, readPackedFormat, tooLargeToUnpackError, unpackError } from '../../unpacking';
 import { notUnpacked } from '../archive/notUnpacked';
 
 /** A change of a key, with the time at which the backup tool received it. */
@@ -65,8 +65,8 @@ function isWholeList(list: Buffer): boolean {
 }
 
 async function unpackIncrement(path: string): Promise<Buffer> {
-  const { format } = await readFormat(path);
-  if (isUnsupported(format)) {
+  const { format } = await readPackedFormat(path);
+  if (isUnsupportedFormat(format)) {
     throw new EtcdscopeError('snapshot.notDatabase', { path, format });
   }
   const { handle } = await openRegularFile(path);

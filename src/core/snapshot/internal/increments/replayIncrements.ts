@@ -1,14 +1,14 @@
-import { withView } from '../../../base/bytes';
+import { bytesWithView } from '../../../base/bytes';
 import { noValue } from '../../../base/keyValue';
 import { createPrivateFile } from '../../../base/regularFile';
 import {
   type ChainPart,
-  classifyFailure,
+  classifyPartFailure,
   type LeftOutReason,
   parseBackupPart,
   type UsedParts,
 } from '../../backupParts';
-import { requireSpace, tooLargeToUnpackError } from '../../unpacking';
+import { requireSpaceToUnpack, tooLargeToUnpackError } from '../../unpacking';
 import { notUnpacked } from '../archive/notUnpacked';
 import { scaled } from '../jobs/withProgress';
 import type { JobFile } from '../pages/fileReads';
@@ -80,7 +80,7 @@ export async function* replayIncrements(files: IncrementFiles): AsyncGenerator<n
     chain = yield* applyIncrements(increments, replay, { values, times, hasDatabase: database !== undefined });
     await values.flush();
     if (snapshot !== undefined && database) {
-      await requireSpace(folder, (file?.fileSize ?? 0) + values.bytes);
+      await requireSpaceToUnpack(folder, (file?.fileSize ?? 0) + values.bytes);
       const output = await createPrivateFile(snapshot);
       try {
         yield* scaled(mergeIncrements(replay, database, { output: output.fd, values: values.descriptor }), 1, 1);
@@ -141,7 +141,7 @@ async function* applyIncrements(
     try {
       all = await readIncrement(path);
     } catch (error) {
-      const leftOut = classifyFailure(error);
+      const leftOut = classifyPartFailure(error);
       if (!leftOut || isStart) {
         throw error;
       }
@@ -207,7 +207,7 @@ function countKeys({ keys }: Replay): number {
 function addEvent(replay: Replay, event: IncrementEvent, position: number, source: number): void {
   const { keys, rows } = replay;
   const { key: bytes, value, isDeletion, modRevision: revision, createRevision, version, lease } = event;
-  const key = keys.numberOf(withView(bytes), { start: 0, end: bytes.length });
+  const key = keys.numberOf(bytesWithView(bytes), { start: 0, end: bytes.length });
   replay.revision = revision;
   if (isDeletion) {
     rows.addDeletion(key, revision);
@@ -255,7 +255,7 @@ class ValueFile {
   }
 
   async flush(): Promise<void> {
-    await requireSpace(this.folder, this.waitingBytes);
+    await requireSpaceToUnpack(this.folder, this.waitingBytes);
     this.file ??= await createPrivateFile(this.path);
     await this.file.appendFile(Buffer.concat(this.waiting));
     this.waiting = [];

@@ -6,7 +6,7 @@
 import type { LogState } from '../../logFiles';
 import type { RebuildAccount } from '../../rebuildAccount';
 import type { KineOrigin } from '../../snapshotDescription';
-import { databaseSize } from '../../snapshotDigest';
+import { sizeWithoutDigest } from '../../snapshotDigest';
 import type { LogArchive } from '../archive/unpackLogFiles';
 import { checkDigest, type DigestCheck } from '../checkDigest';
 import type { IncrementFiles, ReplayedIncrements } from '../increments/replayIncrements';
@@ -87,13 +87,13 @@ export type FileJobName =
   | 'logState';
 
 export const fileJobs: Jobs<FileJobName> = {
-  index: ({ file, fileSize }) => buildKeyIndex(file, databaseSize(fileSize)),
-  recoveredIndex: ({ file, fileSize }) => recoverKeyIndex(file, databaseSize(fileSize)),
-  survey: ({ file, fileSize, countsKeys }) => surveyFile(file, databaseSize(fileSize), countsKeys),
-  liveKeys: ({ file, fileSize }) => countLiveKeys(file, databaseSize(fileSize)),
+  index: ({ file, fileSize }) => buildKeyIndex(file, sizeWithoutDigest(fileSize)),
+  recoveredIndex: ({ file, fileSize }) => recoverKeyIndex(file, sizeWithoutDigest(fileSize)),
+  survey: ({ file, fileSize, countsKeys }) => surveyFile(file, sizeWithoutDigest(fileSize), countsKeys),
+  liveKeys: ({ file, fileSize }) => countLiveKeys(file, sizeWithoutDigest(fileSize)),
   digest: ({ file, fileSize }) => checkDigest(file, fileSize),
-  pastValues: ({ file, fileSize, filter }) => countPastValues(file, databaseSize(fileSize), filter),
-  remnants: ({ file, fileSize }) => findRemnants(file, databaseSize(fileSize)),
+  pastValues: ({ file, fileSize, filter }) => countPastValues(file, sizeWithoutDigest(fileSize), filter),
+  remnants: ({ file, fileSize }) => findRemnants(file, sizeWithoutDigest(fileSize)),
   log: replayLog,
   logState: ({ segments }) => readLogState(segments),
 };

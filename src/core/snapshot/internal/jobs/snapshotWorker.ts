@@ -1,8 +1,8 @@
 /** The entry point of a `JobThread`. */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { isEtcdscopeError, withoutMessage } from '../../../base/errors';
-import { databaseSize } from '../../snapshotDigest';
+import { errorWithoutMessage, isEtcdscopeError } from '../../../base/errors';
+import { sizeWithoutDigest } from '../../snapshotDigest';
 import { unpackLogFiles } from '../archive/unpackLogFiles';
 import { replayIncrements } from '../increments/replayIncrements';
 import { buildIndexPart } from '../keyIndex/buildKeyIndex';
@@ -18,7 +18,7 @@ const reportInterval = 100;
 
 const jobs: Jobs<JobName> = {
   ...fileJobs,
-  indexPart: ({ file, fileSize, share }) => buildIndexPart(file, databaseSize(fileSize), share),
+  indexPart: ({ file, fileSize, share }) => buildIndexPart(file, sizeWithoutDigest(fileSize), share),
   sortedShare: ({ parts, share }) => atOnce(() => sortShare(parts, share)),
   joinedIndex: ({ parts, shares }) => atOnce(() => joinParts(parts, shares)),
   increments: replayIncrements,
@@ -46,7 +46,7 @@ async function doOrder<Name extends JobName>({ name, input }: JobOrder<Name>, se
     send(
       isEtcdscopeError(error)
         ? { kind: 'failed', code: error.code, facts: error.facts }
-        : { kind: 'failed', code: 'call.failed', facts: { reason: 'worker' }, cause: withoutMessage(error) },
+        : { kind: 'failed', code: 'call.failed', facts: { reason: 'worker' }, cause: errorWithoutMessage(error) },
     );
   }
 }

@@ -5,7 +5,7 @@
  */
 
 import type { Database } from 'node-sqlite3-wasm';
-import { bytesFromText, equalBytes, withView } from '../../../base/bytes';
+import { bytesFromText, bytesWithView, equalBytes } from '../../../base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../base/errors';
 import { noValue } from '../../../base/keyValue';
 import type { KineOrigin } from '../../snapshotDescription';
@@ -128,7 +128,7 @@ function* recordsOf(
       if (key.length === 0 || equalBytes(key, compactionKey)) {
         continue;
       }
-      const number = keys.numberOf(withView(key), 0, key.length);
+      const number = keys.numberOf(bytesWithView(key), 0, key.length);
       if (isDeletion) {
         versions[number] = 0;
       } else {

@@ -4,8 +4,8 @@ import { EtcdscopeError, throwUnless } from '../../../base/errors';
 import { hasNewTransaction } from '../../databaseLayout';
 import {
   type DatabaseAccount,
-  isCertain,
   isDisputed,
+  isRebuildCertain,
   type LogAccount,
   type LostEnd,
   type RebuildAccount,
@@ -83,12 +83,12 @@ function* planWithoutBackups(
 ): Generator<number, PlannedResult | undefined> {
   const databases = files.databases.filter(({ hasLog }) => hasLog);
   const hasBoth = databases.length > 0 && databases.length < files.databases.length;
-  if (!hasBoth || isCertain(account) || isDisputed(account) || account.isEndLost) {
+  if (!hasBoth || isRebuildCertain(account) || isDisputed(account) || account.isEndLost) {
     return undefined;
   }
   try {
     const alone = yield* planResult(files, log, databases);
-    const isEnough = isCertain(alone.account) && alone.account.revision === account.revision;
+    const isEnough = isRebuildCertain(alone.account) && alone.account.revision === account.revision;
     return isEnough ? { ...alone, account: { ...alone.account, databases: account.databases } } : undefined;
   } catch (error) {
     throwUnless(error, 'snapshot.notRebuilt');

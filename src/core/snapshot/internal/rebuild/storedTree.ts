@@ -6,7 +6,7 @@ import { Damage } from '../../damageReport';
 import { type DatabaseLayout, readDatabaseLayout } from '../../databaseLayout';
 import { appendRange, type RevisionRange } from '../../revisionRanges';
 import type { SnapshotFacts, WalFileState } from '../../snapshotDescription';
-import { type DigestState, databaseSize } from '../../snapshotDigest';
+import { type DigestState, sizeWithoutDigest } from '../../snapshotDigest';
 import { withProgress } from '../jobs/withProgress';
 import { type StrayLeaf, strayLeaves } from '../keyIndex/recoverKeyIndex';
 import { emptyRecord, isDeletion, isRevision, readRecord, signed64 } from '../keyIndex/storedRecord';
@@ -309,7 +309,7 @@ export function* treesOf(database: DatabaseFile, searchesAll: boolean): Generato
   if (searchesAll) {
     trees.push(yield* treeAt(database, { ...layout, rootPage: layout.previousRootPage ?? 0 }, 'previous'));
     // The last transaction can have written pages beyond those that the meta page knows.
-    const whole = { ...layout, pageCount: Math.floor(databaseSize(database.fileSize) / layout.pageSize) };
+    const whole = { ...layout, pageCount: Math.floor(sizeWithoutDigest(database.fileSize) / layout.pageSize) };
     trees.push(new StoredTree(database, whole, 'stray', yield* strayLeaves(new PageReader(database.file, whole))));
   }
   return trees.filter(tree => tree !== undefined);
@@ -317,7 +317,7 @@ export function* treesOf(database: DatabaseFile, searchesAll: boolean): Generato
 
 function layoutOf({ file, fileSize }: JobFile): DatabaseLayout {
   try {
-    return readDatabaseLayout(file, databaseSize(fileSize));
+    return readDatabaseLayout(file, sizeWithoutDigest(fileSize));
   } catch (error) {
     throwUnless(error, 'snapshot.notDatabase');
     return { pageSize: usualPageSize, highWater: 0, pageCount: 0, rootPage: 0, transaction: 0n, validMetaPages: 1 };

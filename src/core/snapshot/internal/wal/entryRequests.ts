@@ -1,4 +1,4 @@
-import { withView } from '../../../base/bytes';
+import { bytesWithView } from '../../../base/bytes';
 import type { JobFile } from '../pages/fileReads';
 import type { LoggedEntries } from './logEntries';
 import type { LoggedRequest } from './loggedRequest';
@@ -36,14 +36,14 @@ export class EntryRequests {
   *visit({ first, last }: EntryRange, visit: RequestVisitor, isDone?: () => boolean): Generator<number, void> {
     let current = -1;
     let requests = new RequestReader(this.memory.bytes);
-    let source: RequestSource = { ...withView(this.memory.bytes), source: 0 };
+    let source: RequestSource = { ...bytesWithView(this.memory.bytes), source: 0 };
     for (let index = first; index <= last && !isDone?.(); index++) {
       const { segment, start, end } = this.entries.requestAt(index);
       if (segment !== current) {
         current = segment;
         const bytes = this.memory.load(this.segments[segment] as JobFile);
         requests = new RequestReader(bytes);
-        source = { ...withView(bytes), source: this.firstSource + segment };
+        source = { ...bytesWithView(bytes), source: this.firstSource + segment };
       }
       visit(index, requests.read(start, end), source, segment);
       if (index % step === 0) {

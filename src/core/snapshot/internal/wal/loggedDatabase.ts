@@ -1,5 +1,5 @@
 import type { SnapshotAlarm } from '../../snapshotDescription';
-import { databaseSize } from '../../snapshotDigest';
+import { sizeWithoutDigest } from '../../snapshotDigest';
 import { withProgress } from '../jobs/withProgress';
 import { compactedRevision, maxMetaEntries } from '../keyIndex/buildKeyIndex';
 import { emptyRecord, isDeletion, isRevision, keyValueFrom, readRecord, signed64 } from '../keyIndex/storedRecord';
@@ -62,7 +62,7 @@ const maxAlarms = 1000;
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.unreadable`.
  */
 export function* readLoggedDatabase({ file, fileSize }: JobFile): Generator<number, LoggedDatabase | undefined> {
-  const walk = walkOfFile(file, databaseSize(fileSize));
+  const walk = walkOfFile(file, sizeWithoutDigest(fileSize));
   const buckets = yield* withProgress(bucketsIn(walk), () => 0);
   const named = (name: string) => bucketNamed(buckets, name);
   const [keyBucket, meta, alarm, lease, members, auth] = ['key', 'meta', 'alarm', 'lease', 'members', 'auth'].map(

@@ -1,4 +1,4 @@
-import { readFields, type WireReader } from '../../../kubernetes/wireReader';
+import { readWireFields, type WireReader } from '../../../kubernetes/wireReader';
 import { readRaftId, readRaftNumber } from './raftEntry';
 
 /** The kinds of membership changes (etcd-io/raft, raftpb/raft.proto, `ConfChangeType`). */
@@ -71,7 +71,7 @@ export class LoggedVoters {
     this.changedAt = index;
     const kind = readRaftNumber(reader, start, end, 2);
     const member = readRaftId(reader, start, end, 3);
-    readFields(reader, start, end, tag => {
+    readWireFields(reader, start, end, tag => {
       const isContext = tag === 4 * 8 + 2 && kind === change.addVoter && this.added.size < maxVoters;
       if (isContext) {
         const from = reader.lengthDelimited();
@@ -108,7 +108,7 @@ export class LoggedVoters {
 /** Returns undefined if the message has none, or is malformed. */
 function readVoters(reader: WireReader, start: number, end: number): Set<bigint> | undefined {
   let state: { readonly start: number; readonly end: number } | undefined;
-  const hasState = readFields(reader, start, end, tag => {
+  const hasState = readWireFields(reader, start, end, tag => {
     if (tag !== 3 * 8 + 2) {
       return false;
     }
@@ -121,7 +121,7 @@ function readVoters(reader: WireReader, start: number, end: number): Set<bigint>
   }
   const voters = new Set<bigint>();
   // etcd never changes several members at once, for which there are other fields.
-  const isWhole = readFields(reader, state.start, state.end, tag => {
+  const isWhole = readWireFields(reader, state.start, state.end, tag => {
     if (tag !== 1 * 8 || voters.size > maxVoters) {
       return false;
     }

@@ -1,4 +1,4 @@
-import { readFields, type WireReader, wireType } from '../../../kubernetes/wireReader';
+import { readWireFields, type WireReader, wireType } from '../../../kubernetes/wireReader';
 import type { Span } from './loggedRequest';
 
 /** An entry of the Raft log (etcd-io/raft, raftpb/raft.proto). */
@@ -24,7 +24,7 @@ export function readRaftEntry(reader: WireReader, start: number, end: number): R
   let term = 0;
   let index = 0;
   let data = { start: end, end };
-  const isWhole = readFields(reader, start, end, tag => {
+  const isWhole = readWireFields(reader, start, end, tag => {
     if (tag === typeTag) {
       type = reader.uint32();
     } else if (tag === termTag) {
@@ -57,7 +57,7 @@ export function readRaftNumber(reader: WireReader, start: number, end: number, f
  */
 export function readRaftId(reader: WireReader, start: number, end: number, field: number): bigint {
   let id = 0n;
-  const isWhole = readFields(reader, start, end, tag => {
+  const isWhole = readWireFields(reader, start, end, tag => {
     if (tag !== field * 8) {
       return false;
     }

@@ -9,17 +9,17 @@ import { bytesFromText } from '../../../base/bytes';
 import type { CallOptions } from '../../../base/keyValue';
 import { keyText } from '../../../keyspace/keyText';
 import { type JsonObject, objectAt } from '../../../kubernetes/json';
-import { type ObjectName, placesOf } from '../../../kubernetes/objectKinds';
+import { type ObjectName, placesOfKind } from '../../../kubernetes/objectKinds';
 import type { StoredPlace } from '../../../kubernetes/registryObjects';
 import { currentFacts, nameIn, type ObjectSource } from '../../objectLinks';
-import type { ReturningObject, VolumeState } from '../../returningObject';
+import type { ReturningObject, ReturningVolumeState } from '../../returningObject';
 import type { Binding, ClaimBinding } from './binding';
 
 export interface ReturningClaim {
   readonly key: Uint8Array;
   /** The name of the volume that it had. */
   readonly volume: string;
-  readonly state: VolumeState;
+  readonly state: ReturningVolumeState;
   /** The claim to which a taken volume belongs, as `namespace/name`. */
   readonly holder?: string;
 }
@@ -222,6 +222,6 @@ function volumeKeyOf({ place, facts: { volume } }: ReturningObject<ClaimFacts>):
 
 /** Returns the key of an object of the core group; undefined if its name cannot be part of a key. */
 function keyOf({ prefix }: StoredPlace, name: ObjectName): Uint8Array | undefined {
-  const [path] = placesOf({ ...name, group: '' }).paths;
+  const [path] = placesOfKind({ ...name, group: '' }).paths;
   return path === undefined ? undefined : bytesFromText(`${prefix}/${path}`);
 }

@@ -12,7 +12,7 @@ import { prefixRange } from '../../../base/keyRange';
 import type { CallOptions } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { keyText } from '../../../keyspace/keyText';
-import { groupOf, type ObjectName, placesOf } from '../../../kubernetes/objectKinds';
+import { groupOfApiVersion, type ObjectName, placesOfKind } from '../../../kubernetes/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '../../../kubernetes/registryObjects';
 import { keysPerTransaction, withCurrentStates } from '../../changePlan';
 import { type ObjectLinks, type OwnerLink, readObjectLinks } from '../../objectLinks';
@@ -242,9 +242,9 @@ async function findOwners<T extends ReturningKey>(
 
 /** Returns the keys at which an owner of an object can be. */
 export function keysOfOwner({ apiVersion, kind, name }: OwnerLink, { prefix, described }: StoredPlace) {
-  const group = groupOf(apiVersion);
+  const group = groupOfApiVersion(apiVersion);
   const meant: ObjectName = { kind, group, name, namespace: described.namespace };
-  const { paths, isGuess } = placesOf(meant);
+  const { paths, isGuess } = placesOfKind(meant);
   return { keys: paths.map(path => bytesFromText(`${prefix}/${path}`)), isGuess };
 }
 

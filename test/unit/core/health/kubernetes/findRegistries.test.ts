@@ -6,7 +6,7 @@ import { createEncryptionConfiguration } from '#core/encryption/createEncryption
 import { encryptAtRest } from '#core/encryption/encryptAtRest';
 import { policyPrefixes } from '#core/encryption/encryptionPolicy';
 import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
-import { findRegistries, hasKubernetes } from '#core/health/findRegistries';
+import { findRegistries, hasKubernetesRegistry } from '#core/health/findRegistries';
 import { valueSizes } from '#core/health/internal/kubernetes/valueSizes';
 import { kubernetesFacts } from '#core/health/kubernetesFacts';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
@@ -167,7 +167,7 @@ describe('finding the API servers of a store', () => {
 describe('whether a store has anything of Kubernetes', () => {
   const hasIn = async (...keys: readonly string[]) => {
     const reader = readerOf(...keys);
-    return hasKubernetes(reader, (await findRegistries(reader)).found);
+    return hasKubernetesRegistry(reader, (await findRegistries(reader)).found);
   };
 
   it('is told by the usual prefixes, else by namespaces', async () => {

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, compareBytes, hexFromBytes, textFromBytes } from '#core/base/bytes';
-import { endOfKeyspace, type KeyRange, prefixRange } from '#core/base/keyRange';
+import { endOfKeyspace, isInRange, type KeyRange, prefixRange } from '#core/base/keyRange';
 import { compareKeyspaces } from '#core/keyspace/compareKeyspaces';
 import { mappedKey, mappedReader, mappedSpans, reversedMapping } from '#core/keyspace/prefixMapping';
-import { isInRange } from '#core/keyspace/spans';
 import { walkValues } from '#core/keyspace/walkValues';
 import { MemoryReader } from '#test/support/memoryReader';
 import { seededRandom } from '#test/support/seededRandom';

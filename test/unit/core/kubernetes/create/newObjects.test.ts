@@ -10,7 +10,7 @@ import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
 import { validateObject } from '#core/kubernetes/internal/validation/validateObject';
 import { isJsonObject, type JsonObject, type JsonValue } from '#core/kubernetes/json';
 import { definedType, newObjectText } from '#core/kubernetes/newObjectText';
-import { placesOf } from '#core/kubernetes/objectKinds';
+import { placesOfKind } from '#core/kubernetes/objectKinds';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { findKind } from '#core/kubernetes/schema';
 import { storedKeys } from '#test/support/kubernetesA';
@@ -214,7 +214,7 @@ function created(path: string, text: string): CreatedObject {
 
 function keyOf({ apiVersion, kind, metadata }: KubernetesObject): Uint8Array {
   const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
-  return bytesFromText(`/registry/${placesOf({ kind, group, ...metadata }).paths[0]}`);
+  return bytesFromText(`/registry/${placesOfKind({ kind, group, ...metadata }).paths[0]}`);
 }
 
 /** Returns an object with one value for all times and uids, and without some of its fields. */

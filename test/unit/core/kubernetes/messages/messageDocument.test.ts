@@ -9,7 +9,7 @@ import { describeChange } from '#core/kubernetes/describeChange';
 import { isEditError } from '#core/kubernetes/editError';
 import { readSchemaFile } from '#core/kubernetes/internal/messages/readSchemaFile';
 import { encodeMessageText, hasShortText, readableChange, textOfMessage } from '#core/kubernetes/messageDocument';
-import { type MessageType, matchesPrefix } from '#core/kubernetes/messageType';
+import { type MessageType, matchesMessagePrefix } from '#core/kubernetes/messageType';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { encodeMessageTextInThread, readSchemaFileInThread, textOfMessageInThread } from '#core/kubernetes/textThread';
 import { repositoryRoot } from '#test/support/repositoryRoot';
@@ -355,7 +355,7 @@ wrapped: 0.2
 describe('the prefix of a protobuf type', () => {
   it('can have a star for any one name', () => {
     const keys = ['/shop/qa/orders/1', '/shop/qa/orders', '/shop/orders/1', '/shop/qa/eu/orders/1'];
-    const matching = (prefix: string) => keys.filter(key => matchesPrefix(bytesFromText(key), prefix));
+    const matching = (prefix: string) => keys.filter(key => matchesMessagePrefix(bytesFromText(key), prefix));
     assert.deepEqual(matching('/shop/*/orders/'), ['/shop/qa/orders/1']);
     assert.deepEqual(matching('/shop/*/ord'), ['/shop/qa/orders/1', '/shop/qa/orders']);
     assert.deepEqual(matching('/shop/q*'), []);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { locateFields } from '#core/kubernetes/internal/references/findReferences';
 import { type Reference, referencesOf } from '#core/kubernetes/references';
-import { maxLocated, placeAt, referencesAt } from '#core/kubernetes/referencesInText';
+import { maxReferenceTextLength, placeAt, referencesAt } from '#core/kubernetes/referencesInText';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
 import { storedKeys } from '#test/support/kubernetesA';
@@ -108,9 +108,9 @@ describe('fields of a text', () => {
   });
 
   it('are not looked for in a text that is too long or too deep', () => {
-    assert.equal(locateFields(' '.repeat(maxLocated + 1)), undefined);
+    assert.equal(locateFields(' '.repeat(maxReferenceTextLength + 1)), undefined);
     for (const part of ['{', '- ', '[{"a":', '? ']) {
-      assert.equal(locateFields(part.repeat(maxLocated / part.length / 8)), undefined, part);
+      assert.equal(locateFields(part.repeat(maxReferenceTextLength / part.length / 8)), undefined, part);
     }
   });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { isJsonObject } from '#core/kubernetes/json';
-import { isKnownKind, kindOfResource, placesOf, pluralOf } from '#core/kubernetes/objectKinds';
+import { isKnownKind, kindOfResource, placesOfKind, pluralOfKind } from '#core/kubernetes/objectKinds';
 import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
 import { knownKinds } from '#core/kubernetes/schema';
 import { storedKeys } from '#test/support/kubernetesA';
@@ -41,7 +41,7 @@ describe('kinds and their directories', () => {
       const apiVersion = String(object.apiVersion);
       const group = apiVersion.includes('/') ? apiVersion.replace(/\/.*/, '') : '';
       const namespace = metadata.namespace === undefined ? undefined : String(metadata.namespace);
-      const { paths } = placesOf({ kind, group, namespace, name: String(metadata.name) });
+      const { paths } = placesOfKind({ kind, group, namespace, name: String(metadata.name) });
       const path = Buffer.from(key).toString().replace('/registry/', '');
       // The API server's own addresses are Endpoints with a directory of their own.
       if (!path.startsWith('masterleases/')) {
@@ -54,7 +54,7 @@ describe('kinds and their directories', () => {
 
   it('agrees with what is read from keys', () => {
     for (const { kind } of knownKinds()) {
-      const [path] = placesOf({ kind, namespace: 'space', name: 'thing' }).paths;
+      const [path] = placesOfKind({ kind, namespace: 'space', name: 'thing' }).paths;
       if (path !== undefined) {
         const described = describeRegistryKey(bytesFromText(`/registry/${path}`), registryPrefixes);
         assert.equal(described?.name, 'thing', path);
@@ -66,30 +66,30 @@ describe('kinds and their directories', () => {
 
   it('derives the directory of a custom resource, in a namespace and outside', () => {
     const issuer = { kind: 'ClusterIssuer', group: 'cert-manager.io', namespace: 'shop', name: 'letsencrypt' };
-    assert.deepEqual(placesOf(issuer), {
+    assert.deepEqual(placesOfKind(issuer), {
       paths: ['cert-manager.io/clusterissuers/shop/letsencrypt', 'cert-manager.io/clusterissuers/letsencrypt'],
       isGuess: true,
     });
     const service = { kind: 'Service', group: 'serving.knative.dev', namespace: 'shop', name: 'web' };
-    assert.equal(placesOf(service).paths[0], 'serving.knative.dev/services/shop/web');
+    assert.equal(placesOfKind(service).paths[0], 'serving.knative.dev/services/shop/web');
   });
 
   it('knows the groups that objects had before', () => {
     const deployment = { kind: 'Deployment', group: 'extensions', namespace: 'a', name: 'b' };
-    assert.deepEqual(placesOf(deployment), { paths: ['deployments/a/b'], isGuess: false });
+    assert.deepEqual(placesOfKind(deployment), { paths: ['deployments/a/b'], isGuess: false });
   });
 
   it('has no place for what cannot be part of a key', () => {
     for (const name of ['', '*', 'a/b', 'x'.repeat(2000)]) {
-      assert.deepEqual(placesOf({ kind: 'Node', name }).paths, [], name.slice(0, 10));
+      assert.deepEqual(placesOfKind({ kind: 'Node', name }).paths, [], name.slice(0, 10));
     }
-    assert.deepEqual(placesOf({ kind: 'Pod', name: 'a' }).paths, [], 'a namespace is missing');
-    assert.deepEqual(placesOf({ kind: 'Pod', namespace: '../x', name: 'a' }).paths, []);
-    assert.deepEqual(placesOf({ kind: 'Thing', name: 'a' }).paths, [], 'a group is missing');
+    assert.deepEqual(placesOfKind({ kind: 'Pod', name: 'a' }).paths, [], 'a namespace is missing');
+    assert.deepEqual(placesOfKind({ kind: 'Pod', namespace: '../x', name: 'a' }).paths, []);
+    assert.deepEqual(placesOfKind({ kind: 'Thing', name: 'a' }).paths, [], 'a group is missing');
   });
 
   it('forms plurals as custom resources do', () => {
-    assert.deepEqual(['Gateway', 'NetworkPolicy', 'Ingress', 'Mesh', 'Box', 'Bus'].map(pluralOf), [
+    assert.deepEqual(['Gateway', 'NetworkPolicy', 'Ingress', 'Mesh', 'Box', 'Bus'].map(pluralOfKind), [
       'gateways',
       'networkpolicies',
       'ingresses',

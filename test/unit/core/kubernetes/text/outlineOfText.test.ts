@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { isJsonObject, type JsonValue } from '#core/kubernetes/json';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
-import { findEntry, maxEntries, type OutlineEntry, outlineOfText } from '#core/kubernetes/textOutline';
+import { findOutlineEntry, maxOutlineEntries, type OutlineEntry, outlineOfText } from '#core/kubernetes/textOutline';
 import { storedKeys } from '#test/support/kubernetesA';
 
 /** Names, nested as in the outline. */
@@ -94,7 +94,7 @@ describe('outlineOfText', () => {
         const lines = text.split('\n');
         const outline = outlineOfText(text);
         for (const path of fields) {
-          const entry = findEntry(outline, path);
+          const entry = findOutlineEntry(outline, path);
           assert.ok(entry, `${Buffer.from(key)}: ${path.join('.')}`);
           assert.ok(lines[entry.line]?.slice(entry.column, entry.endColumn).includes(path.at(-1) ?? ''));
         }
@@ -104,13 +104,13 @@ describe('outlineOfText', () => {
   });
 
   it('ends with an entry for the rest if there are too many', () => {
-    const outline = outlineOfText('a: b\n\n'.repeat(maxEntries + 2));
-    assert.equal(outline.length, maxEntries + 2);
+    const outline = outlineOfText('a: b\n\n'.repeat(maxOutlineEntries + 2));
+    assert.equal(outline.length, maxOutlineEntries + 2);
     assert.deepEqual(
       outline.slice(-2).map(({ kind, line }) => [kind, line]),
       [
-        ['scalar', 2 * maxEntries],
-        ['rest', 2 * maxEntries + 2],
+        ['scalar', 2 * maxOutlineEntries],
+        ['rest', 2 * maxOutlineEntries + 2],
       ],
     );
   });

@@ -2,7 +2,7 @@
  * Says what each suspect is to a problem. A likely cause is alone in the best class, and that is one of the first two.
  */
 
-import type { Role } from '../../../changeTimeline';
+import type { TimelineRole } from '../../../changeTimeline';
 import { type Change, inOrder, undoes } from '../change';
 import { rateRisk } from '../changeRisk';
 import type { Dependent } from '../dependencies';
@@ -14,14 +14,14 @@ import type { ObjectGraph } from './objectGraph';
 /** What a change is to one problem. */
 export interface Relation extends Partial<Omit<Suspect, 'change'>> {
   readonly change: Change;
-  readonly role: Role;
+  readonly role: TimelineRole;
   readonly problem: Dependent;
   /** Among the suspects of the problem, from 0. */
   readonly place: number;
   readonly trigger?: Change | undefined;
 }
 
-export function isCauseRole(role: Role | undefined): boolean {
+export function isCauseRole(role: TimelineRole | undefined): boolean {
   return role === 'likely' || role === 'possible';
 }
 
@@ -41,7 +41,8 @@ export function assignRoles(
   triggers: readonly Change[],
 ): readonly Relation[] {
   const [first] = suspects;
-  const inRole = (role: Role, change: Change | undefined) => (change ? [{ change, role, problem, place: 0 }] : []);
+  const inRole = (role: TimelineRole, change: Change | undefined) =>
+    change ? [{ change, role, problem, place: 0 }] : [];
   if (!first || first.evidence === 'nearby') {
     const before = suspects.filter(
       ({ change }) => rateRisk(change) > lowRisk || areWithin(change.moment, problem.start, maxStuckDelay),

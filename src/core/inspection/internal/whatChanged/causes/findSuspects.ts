@@ -8,7 +8,7 @@
 
 import { groupBy } from '../../../../base/collections';
 import type { FieldChange } from '../../../../kubernetes/fieldChange';
-import { type EvidenceClass, evidenceClasses, type PathStep } from '../../../changeTimeline';
+import { type EvidenceClass, evidenceClasses, type TimelinePathStep } from '../../../changeTimeline';
 import { type Change, inOrder, undoes } from '../change';
 import { isOnlyMetadata, rateRisk } from '../changeRisk';
 import type { Dependent } from '../dependencies';
@@ -24,7 +24,7 @@ export interface Suspect {
   readonly change: Change;
   readonly evidence: EvidenceClass;
   /** From the unhealthy object to the changed one. */
-  readonly path: readonly PathStep[];
+  readonly path: readonly TimelinePathStep[];
   /** The changed field for which the row applies. */
   readonly field?: FieldChange | undefined;
   readonly doubts: readonly Doubt[];

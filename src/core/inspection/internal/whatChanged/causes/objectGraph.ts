@@ -4,7 +4,7 @@
  */
 
 import { textAt } from '../../../../kubernetes/json';
-import type { EdgeType, PathStep, TimelineObject } from '../../../changeTimeline';
+import type { EdgeType, TimelineObject, TimelinePathStep } from '../../../changeTimeline';
 import { type Change, inOrder } from '../change';
 import type { Dependent, ReadObject } from '../dependencies';
 import { maxName } from '../timelineFacts';
@@ -16,7 +16,7 @@ export type Route = readonly (EdgeType | readonly EdgeType[])[];
 
 export interface Reached {
   readonly vertex: Vertex;
-  readonly path: readonly PathStep[];
+  readonly path: readonly TimelinePathStep[];
 }
 
 /** Of one object, the last changes and states that count. */

@@ -2,7 +2,7 @@
 
 import type { FieldChange } from '../../../../kubernetes/fieldChange';
 import { systemWriter } from '../../../alarmingChanges';
-import type { PathStep } from '../../../changeTimeline';
+import type { TimelinePathStep } from '../../../changeTimeline';
 import type { Change } from '../change';
 import { isOnlyMetadata, personalWriter } from '../changeRisk';
 import { areWithin, canPrecede, type Moment } from '../moment';
@@ -11,7 +11,7 @@ import type { ObjectGraph } from './objectGraph';
 
 interface Traced {
   readonly change: Change;
-  readonly path: readonly PathStep[];
+  readonly path: readonly TimelinePathStep[];
   readonly field?: FieldChange | undefined;
 }
 
@@ -35,7 +35,7 @@ export function traceOrigin<T extends Traced>(known: Known, suspect: T, hops = 0
   if (!origin || !from || !to) {
     return suspect;
   }
-  const step: PathStep = { from, edge: change.origin ? 'writtenFor' : 'writtenAfter', to };
+  const step: TimelinePathStep = { from, edge: change.origin ? 'writtenFor' : 'writtenAfter', to };
   return traceOrigin(
     known,
     { ...suspect, change: origin, path: [...path, step], field: origin.cause.fields[0] },

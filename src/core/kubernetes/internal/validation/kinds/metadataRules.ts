@@ -1,6 +1,6 @@
 /** What all kinds share. Source: k8s.io/apimachinery, pkg/api/validation and pkg/apis/meta/v1/validation. */
 
-import type { FormatName } from '../../../stringFormats';
+import type { StringFormatName } from '../../../stringFormats';
 import type { Field } from '../checkedField';
 import {
   dnsLabel,
@@ -62,7 +62,7 @@ export function standardOrPrefixed(names: string): Rule {
 export const builtInFinalizer = standardOrPrefixed('kubernetes orphan foregroundDeletion');
 
 /** The kinds whose names are not DNS subdomains. */
-const nameFormats: readonly (readonly [FormatName, RegExp])[] = [
+const nameFormats: readonly (readonly [StringFormatName, RegExp])[] = [
   ['dnsLabel', /^(?:core\.(?:Namespace|Service)|apps\.StatefulSet)$/],
   [
     'pathSegment',

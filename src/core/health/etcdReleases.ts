@@ -1,0 +1,39 @@
+/** Parses and compares the releases of etcd. */
+
+/** The newest release of each maintained minor release on that date. */
+export const newestEtcdReleases: readonly EtcdRelease[] = [
+  [3, 7, 4],
+  [3, 6, 17],
+  [3, 5, 36],
+];
+
+export type EtcdRelease = readonly [major: number, minor: number, patch: number];
+
+/** Returns undefined if the string is not a version. Ignores everything after a hyphen or a plus sign. */
+export function parseEtcdRelease(text: string): EtcdRelease | undefined {
+  const match = /^v?(\d{1,4})\.(\d{1,4})\.(\d{1,4})(?:[-+].*)?$/.exec(text);
+  return match ? [Number(match[1]), Number(match[2]), Number(match[3])] : undefined;
+}
+
+/** Distributions add suffixes of their own, such as `-k3s1`, to regular releases. */
+export function isPrerelease(version: string): boolean {
+  return /^v?[\d.]+-(alpha|beta|rc|pre)/.test(version);
+}
+
+/**
+ * Returns true for a minor release that came out after this list was checked. Nothing good or bad is known about it.
+ */
+export function isUnknownEtcdRelease([major, minor]: EtcdRelease): boolean {
+  return newestEtcdReleases.every(known => compareEtcdReleases([major, minor, 0], known) > 0);
+}
+
+export function compareEtcdReleases(a: EtcdRelease, b: EtcdRelease): number {
+  return a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
+}
+
+/**
+ * The project maintains the current and the previous minor release (https://etcd.io/docs/v3.6/op-guide/versioning/). In
+ * 2026, with 3.7 current, 3.5 still receives fixes (3.5.36 in November); the last release of 3.4 was 3.4.45 in June.
+ */
+export const oldestMaintained: EtcdRelease = [3, 5, 0];
+export const oldestTolerated: EtcdRelease = [3, 4, 0];
