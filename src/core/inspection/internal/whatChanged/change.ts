@@ -37,7 +37,7 @@ export class Change {
   isUnused = false;
   /** Changes of one group that follow each other closely share a line, unless they differ in their roles. */
   group = '';
-  /** The id of its object: see `knownMemberId`. */
+  /** The id of its object: see `idOf`. */
   id = '';
   /** The id of the workload to which its object belongs, or its own. */
   root = '';

@@ -28,7 +28,7 @@ export interface ReadObject {
   readonly constraints: string;
 }
 
-/** A problem, with what its object depends on. All ids are those of `knownMemberId`. */
+/** A problem, with what its object depends on. All ids are those of `idOf`. */
 export interface Dependent extends ObjectProblem {
   /** Its Pod, or the object itself. */
   readonly state: JsonObject | undefined;

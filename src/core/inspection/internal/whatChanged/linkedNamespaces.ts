@@ -146,7 +146,7 @@ function listEdges(problem: Dependent): ReadonlySet<EdgeType> {
 function listNamedNamespaces({ problem, suspects }: FollowedProblem): readonly string[] {
   const { own, surroundings, preemptedBy, hosts } = problem;
   const referred = [own, ...surroundings].flatMap(({ references }) => [...references.keys()]);
-  // See `knownMemberId`.
+  // See `idOf`.
   const ofIds = [...referred, preemptedBy ?? ''].map(id => id.split(' ').at(-2) ?? '');
   const edges = listEdges(problem);
   const called = edges.has('calls') || edges.has('callsThrough') ? [...hosts] : [];

@@ -5,7 +5,7 @@ import type { Traits } from '../objectTraits';
 
 /** An object of the graph: one that has changed, is unhealthy, or was read because an unhealthy one depends on it. */
 export interface Vertex {
-  /** See `knownMemberId`. */
+  /** See `idOf`. */
   readonly id: string;
   readonly object: TimelineObject;
   /** Of each state that is known. An edge exists if it did in any of them. */
