@@ -10,8 +10,6 @@ import { factOnNode } from './knownMember';
 import type { DataDirectory } from './memberDirectory';
 import type { Cost, MemberRun } from './memberRun';
 
-export const defaultQuota = 2 * 1024 ** 3;
-
 /** Returns what took longest in the logs, by the range of keys or by the address of the client. */
 export function findSlowestRequests(
   { members }: Pick<DiagnosedCluster, 'members'>,

@@ -1,9 +1,10 @@
 /** Causes in what the members answer now, and in their silence. */
 
+import { defaultQuota } from '../../../health/memberSpace';
 import { currentRun } from '../../diagnosedCluster';
 import { type Evidence, hour } from '../../evidence';
 import { certain, isExplained, likely, type Rule } from '../../finding';
-import { defaultQuota, findUnusedDatabases } from '../../findingDetails';
+import { findUnusedDatabases } from '../../findingDetails';
 import { type KnownMember, memberFlag } from '../../knownMember';
 import { isEmptyMember, type LiveAnswer } from '../../liveAnswer';
 import { findExitLine, findLastSignal } from '../../memberRun';

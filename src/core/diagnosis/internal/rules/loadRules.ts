@@ -2,11 +2,12 @@
 
 import { presentItems } from '../../../base/collections';
 import { countObservations, histogramQuantile } from '../../../health/histogram';
+import { defaultQuota } from '../../../health/memberSpace';
 import { defaultThresholds } from '../../../health/thresholds';
 import { currentRun, type DiagnosedCluster, isRecent, memberWithId } from '../../diagnosedCluster';
 import { type Evidence, evidenceWithoutLine, hour, isAfter, latestOf, minute, second } from '../../evidence';
 import { certain, type Finding, likely, type Rule } from '../../finding';
-import { defaultQuota, findSlowestRequests } from '../../findingDetails';
+import { findSlowestRequests } from '../../findingDetails';
 import { type KnownMember, memberFlag } from '../../knownMember';
 import {
   type Cost,
