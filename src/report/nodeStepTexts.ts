@@ -14,6 +14,8 @@ export function describeNodeStep(step: NodeStep): string {
       return l10n.t('Issue the certificate {0} from the CA', kubeadmCertificates[step.role].name);
     case 'removeMember':
       return step.goneName ? l10n.t('Remove the member {0}', nameText(step.goneName)) : l10n.t('Remove the old member');
+    case 'mountVolume':
+      return l10n.t('Mount the volume {0}', nameText(step.mountPoint));
     case 'changeAddress':
       return l10n.t('Replace the address {0} in the settings', step.from);
     case 'replaceRelease':
@@ -44,6 +46,9 @@ function fixedTexts() {
     upload: l10n.t('Copy the snapshot'),
     prepare: l10n.t('Keep a copy of the logs and the settings'),
     provideTools: l10n.t('Get etcdctl and etcdutl'),
+    checkTools: l10n.t('Check that the required programs are installed'),
+    checkNode: l10n.t('Check the settings and the data directory'),
+    requireAddress: l10n.t('Check that this machine has the new address'),
     checkLauncher: l10n.t('Check that etcd can be started'),
     checkSnapshot: l10n.t('Check the digest, the free space, the release and the encryption keys'),
     requireMajority: l10n.t('Prove that the other members are a working majority'),

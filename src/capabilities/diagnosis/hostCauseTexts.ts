@@ -135,7 +135,7 @@ export const hostCauseTexts = {
     steps: inspect(node => [
       `df -h ${shellWord(node.dataDirectory)}`,
       `df -i ${shellWord(node.dataDirectory)}`,
-      `du -ahx "$(df --output=target ${shellWord(node.dataDirectory)} | tail -n 1)" | sort -h | tail -n 20`,
+      `du -akx "$(df -Pk ${shellWord(node.dataDirectory)} | awk 'NR == 2 { print $6 }')" | sort -n | tail -n 20`,
     ]),
     danger: l10n.t('Do not delete anything in the folder member to make room: the files in wal and snap are the data.'),
   }),

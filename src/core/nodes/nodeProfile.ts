@@ -75,6 +75,8 @@ export interface NodeProfile {
   readonly writtenAt: number | undefined;
   /** When the folder `member` was created or moved there, in milliseconds since 1970. */
   readonly replacedAt: number | undefined;
+  /** The mount point of a volume that should hold the data directory, and is not mounted. */
+  readonly unmountedVolume: string | undefined;
   /** Of the last repair; undefined if there is none. `isLocked` is true while one runs. */
   readonly journal: { readonly content: string; readonly writtenAt: number } | undefined;
   readonly isLocked: boolean;
@@ -87,6 +89,10 @@ export interface NodeProfile {
   readonly addresses: readonly string[];
   /** The programs for a repair that are installed. */
   readonly tools: readonly string[];
+  /** Those of `guardTools` that are not installed. */
+  readonly missingTools: readonly string[];
+  /** The unit of the container runtime, if that is not active. */
+  readonly stoppedRuntime: string | undefined;
   /** The client URL of its member, as seen from the node. */
   readonly endpoint: string;
   readonly client: ClientFiles;

@@ -1,4 +1,5 @@
 /** Turns steps into scripts. */
+
 import { shellWord } from '../base/shellQuoting';
 import { distributionOf } from './distributions';
 import { findSettings } from './internal/distributions/systemd';
@@ -9,6 +10,7 @@ import { setupPlaceholders } from './nodeSetup';
 import type { NodeStep, StepKind } from './nodeStep';
 import { defineAsOwner, defineFindOwner, defineIsTrusted } from './ownership';
 import { requireCondition } from './scriptGuards';
+import { defineFindUnmounted } from './volumes';
 
 /**
  * Returns the commands of a step; undefined if a person has to carry it out.
@@ -64,6 +66,7 @@ function defineNames(node: NodeSetup, run: string, commands: Commands): readonly
     [/\b(?:find_owner|is_trusted|as_owner) /, defineFindOwner],
     [/\bis_trusted /, defineIsTrusted],
     [/\bas_owner /, defineAsOwner],
+    [/\bfind_unmounted /, defineFindUnmounted],
     [/\bpause /, 'within() { end=$(($(date +%s) + $1)); }'],
     // Its output also ends a script whose connection is gone.
     [/\bpause /, 'pause() { [ "$(date +%s)" -lt "$end" ] && echo Waiting && sleep 2 || fail "$1"; }'],

@@ -40,6 +40,10 @@ export interface StepFields {
   /** Checks that this is the right machine, and keeps a copy of its logs and settings in the work folder. */
   prepare: object;
   provideTools: object;
+  /** Checks that the node has the programs on which the other steps and their guards rely. */
+  checkTools: object;
+  /** Checks that the data directory is where the steps expect it, on its volume, and that root can safely change it. */
+  checkNode: object;
   /** Proves that what starts etcd works. */
   checkLauncher: object;
   checkSnapshot: SnapshotNeeds;
@@ -115,8 +119,12 @@ export interface StepFields {
   renewCertificates: { readonly role?: CertificateRole };
   /** Issues one for the address in the peer URL of the node. It keeps its other names if it is from the CA. */
   issueCertificate: { readonly role: CertificateRole };
+  /** Checks that the node has the address in its peer URL. */
+  requireAddress: object;
   /** Replaces an IPv4 address with that in the peer URL of the node. */
   changeAddress: { readonly from: string };
+  /** Mounts a volume of /etc/fstab, or of a mount unit. */
+  mountVolume: { readonly mountPoint: string };
   /** Gives the data directory to the user that runs etcd. */
   grantData: object;
   /** Moves a file out of the folder of the static Pods. */
@@ -145,6 +153,11 @@ export type StepKind = keyof StepFields;
 export type NodeStep<Kind extends StepKind = StepKind> = {
   [Each in Kind]: { readonly kind: Each; readonly node: NodeSetup } & StepFields[Each];
 }[Kind];
+
+/** Returns true for a check that changes nothing and requires no earlier step, so that a plan can try it. */
+export function isPreflightStep({ kind }: NodeStep): boolean {
+  return kind === 'checkTools' || kind === 'checkNode' || kind === 'checkSpace';
+}
 
 /** Returns steps without fields: each kind for all nodes, before the next kind. */
 export function stepsOn(

@@ -36,7 +36,10 @@ export function guardRejoin({ node, membership, isServing, through, clusterId }:
 /** Returns the steps for a distribution that leaves the member list to its user. */
 export function rejoinWithEtcdctl(rejoin: Rejoin): readonly NodeStep[] {
   const { node, membership, through, id, listedUrl } = rejoin;
-  const steps = [...stepsOn(node, 'prepare', 'provideTools', 'checkLauncher'), ...guardRejoin(rejoin)];
+  const steps = [
+    ...stepsOn(node, 'prepare', 'checkTools', 'checkNode', 'provideTools', 'checkLauncher'),
+    ...guardRejoin(rejoin),
+  ];
   steps.push({ kind: 'stop', node });
   if (membership === 'listed') {
     steps.push({ kind: 'removeMember', node, through, id, listedUrl });

@@ -63,7 +63,7 @@ export function restoreEachMember({ nodes, apiServers, file, needs, bump, minRev
   return {
     copy: onEach(node => ({ kind: 'upload', node, file })),
     prepare: [
-      ...stepsOn(nodes, 'prepare', 'provideTools', 'checkLauncher'),
+      ...stepsOn(nodes, 'prepare', 'checkTools', 'checkNode', 'provideTools', 'checkLauncher'),
       ...onEach(node => ({ kind: 'checkSnapshot', node, ...needs })),
       ...onEach(node => ({ kind: 'stageData', node, initialCluster, bump })),
     ],

@@ -35,8 +35,26 @@ export function requiredFreeBytes(databaseBytes: number): number {
   return databaseBytes + logBytes;
 }
 
-/** Returns the command that checks that a file leaves etcd enough room. @param folder Quoted. */
-export function checkFreeSpace(folder: string, bytes: number): string {
+/**
+ * Returns the commands that check that a file leaves etcd enough room. Only `df -Pk` is the same in GNU, uutils and
+ * BusyBox.
+ * @param folder Quoted. If it does not exist yet, the nearest folder above it is measured.
+ */
+export function checkFreeSpace(folder: string, bytes: number): readonly string[] {
   const mebibytes = Math.ceil(requiredFreeBytes(bytes) / 1024 ** 2);
-  return `[ $(df -m --output=avail ${folder} | tail -n 1) -ge ${mebibytes} ] ||\n  fail ${folder}' requires ${mebibytes} MiB of free space.'`;
+  return [
+    `place=${folder}`,
+    'until [ -e "$place" ]; do place=$(dirname "$place"); done',
+    `free=$(df -Pk "$place" | awk 'NR == 2 && $4 ~ /^[0-9]+$/ { print int($4 / 1024) }')`,
+    `[ -n "$free" ] ||\n  fail "The free space of $place could not be measured."`,
+    `[ "$free" -ge ${mebibytes} ] ||\n  fail ${folder}" requires ${mebibytes} MiB of free space, and has $free MiB."`,
+  ];
+}
+
+/** The guards of a repair cannot do without these: see `ownership.ts`, and the locks of the node and of etcd. */
+export const guardTools = ['namei', 'flock', 'timeout'] as const;
+
+/** Returns a command that ends the script unless some programs are installed. */
+export function requirePrograms(programs: readonly string[]): string {
+  return `for tool in ${programs.join(' ')}; do command -v $tool >/dev/null || fail "$tool is not installed."; done`;
 }

@@ -51,6 +51,6 @@ export function isPartlyRestored(changes: readonly Pick<NodeChanges, 'restoredDa
 
 /** Returns false if the journal could not be renamed. @param shell Holds the lock. @throws as the shell does. */
 export async function closeRepairJournal(shell: NodeShell): Promise<boolean> {
-  const rename = `mv --backup=numbered ${repairJournalFile} ${repairJournalFile}.abandoned && sync ${nodeFolder}`;
+  const rename = `mv ${repairJournalFile} ${repairJournalFile}.abandoned-$(date +%s) && sync ${nodeFolder}`;
   return (await shell.run(`[ ! -e ${repairJournalFile} ] || { ${rename}; }`)).isSuccess;
 }

@@ -193,15 +193,16 @@ class LockedRun {
   }
 
   /**
-   * Writes a mark on all nodes, after the journal itself. A finished repair keeps its journal under a numbered name.
+   * Writes a mark on all nodes, after the journal itself. A finished repair keeps its journal under a different name.
    */
   private async mark(mark: JournalMark): Promise<void> {
     if (!this.hasJournal) {
       await this.onAll((shell, host) => {
         const content = Buffer.from(formatJournal(host, this.run.plan));
         const copy = `${repairJournalFile}.new`;
+        const keepFormer = `[ ! -e ${repairJournalFile} ] || cp ${repairJournalFile} ${repairJournalFile}.before-${this.run.plan.run}`;
         return shell.run(
-          `${receive(content)} >${copy} && sync ${copy} && mv --backup=numbered ${copy} ${repairJournalFile} && sync ${nodeFolder}`,
+          `${receive(content)} >${copy} && sync ${copy} && { ${keepFormer}; } && mv -f ${copy} ${repairJournalFile} && sync ${nodeFolder}`,
           content,
         );
       });
@@ -248,7 +249,7 @@ async function upload({ node, file }: NodeStep<'upload'>, run: string, shell: No
   try {
     await expectSuccess(
       shell.run(
-        writeScript(node, run, [createWorkFolder, `rm -f ${nodeSnapshotFile}`, checkFreeSpace('"$work"', size)]),
+        writeScript(node, run, [createWorkFolder, `rm -f ${nodeSnapshotFile}`, ...checkFreeSpace('"$work"', size)]),
       ),
     );
     for await (const part of handle.createReadStream({ highWaterMark: uploadPart })) {

@@ -7,6 +7,8 @@
 import { allDistributions, collectFromDistributions } from '#core/nodes/distributions';
 import { nodeLockFile } from '#core/nodes/nodePaths';
 import { defineFindOwner, defineIsTrusted } from '#core/nodes/ownership';
+import { guardTools } from '#core/nodes/scriptGuards';
+import { defineFindUnmounted } from '#core/nodes/volumes';
 import { repairJournalFile } from '#core/repair/earlierRepair';
 import { settingsFilter } from './settingsFilter';
 
@@ -36,6 +38,8 @@ const knownCertificates = allDistributions.flatMap(({ client }) =>
   client ? [client.caFile, onThisNode(client.certificateFile)] : [],
 );
 const services = collectFromDistributions('service');
+/** The container runtimes below a kubelet. */
+export const runtimeServices = ['containerd', 'crio'] as const;
 
 /** The journal of a restore on nine nodes has about 100 kB. */
 const maxJournalBytes = 1_000_000;
@@ -70,6 +74,7 @@ export LC_ALL=C PATH="$PATH:/usr/local/bin:/usr/sbin:/sbin"
 [ "$(id -u)" = 0 ] || part onlyRoot
 ${defineFindOwner}
 ${defineIsTrusted}
+${defineFindUnmounted}
 limit=; command -v timeout >/dev/null && limit='timeout 15'
 run() { $limit "$@" 2>/dev/null </dev/null; }
 each() { kind=$1; shift; while read -r file; do [ -z "$file" ] || { part "$kind" "${'$'}{file#"$root"}"; "$@" "$file"; }; done; }
@@ -103,6 +108,7 @@ certificate() { run head -c 50000 -- "$1" | awk '/-----BEGIN/ { on = /^-----BEGI
 
 all=$(printf '%s\n' "$all"; settings_of "$(printf '%s\n' "$manifests" "$parked" | with '-data-dir')" | sed -n 's/^ *path:/data-dir:/p')
 { paths 'data[-_]dir'; printf '%s\n' ${collectFromDistributions('dataDirectory').join(' ')}; } | sort -u | while read -r data; do
+  part unmounted "$data"; [ -n "$root" ] || find_unmounted "$data"
   may_exist "$(dirname "$root$data")" || continue
   part databases "$data"
   run find -H "$root$data"* -maxdepth 4 -path '*/snap/db' ! -path '*[[:cntrl:]]*' -exec stat -c '%s %U %n' {} + | head -n 20 |
@@ -150,9 +156,10 @@ done
 part lastExit
 container=$([ -n "$root" ] || ! is_trusted crictl || run crictl ps --all --quiet --name '^etcd$' --label io.kubernetes.pod.namespace=kube-system --state exited | head -n 1)
 [ -z "$container" ] || run crictl inspect -o go-template --template '{{.status.reason}} {{.status.finishedAt}}' "$container"
-part services; run systemctl show --property=Id,LoadState,ActiveState ${services.join(' ')}
+part services; run systemctl show --property=Id,LoadState,ActiveState ${[...services, ...runtimeServices].join(' ')}
 part addresses; [ -n "$root" ] || run ip -o address | awk '{ sub(/\/.*/, "", $4); print $4 }' | head -n 20000
 part tools; for tool in etcdctl etcdutl kubeadm kubectl crictl ctr docker openssl; do command -v $tool >/dev/null && echo $tool; done
+part missingTools; for tool in ${guardTools.join(' ')}; do command -v $tool >/dev/null || echo $tool; done
 part time; date +%s
 `;
 

@@ -9,6 +9,7 @@ import { usualDataDirectory } from '#core/nodes/nodePaths';
 import type { NodeCertificate, NodeDatabase, NodeFlags, NodeLauncher, NodeProfile } from '#core/nodes/nodeProfile';
 import type { ClientFiles } from '#core/nodes/nodeSetup';
 import { etcdOfApiServer, findDistributions } from '../tunnels/nodeFinder';
+import { runtimeServices } from './probeScript';
 import type { ProbeOutput, ProbePart } from './runProbe';
 
 export interface ProbedNode {
@@ -54,6 +55,8 @@ export function readProfile(output: ProbeOutput): ProbedNode {
     certificates,
     addresses: output.lines('addresses'),
     tools: output.lines('tools'),
+    missingTools: output.lines('missingTools'),
+    stoppedRuntime: findStoppedRuntime(output),
     endpoint,
     client: chooseClient([known?.client, apiServer?.reach.tls], certificates) ?? {
       caFile: flags.get('trusted-ca-file'),
@@ -120,6 +123,12 @@ function readServiceState(output: ProbeOutput, service: string | undefined): str
   return /ActiveState=(\w{1,20})/.exec(unit ?? '')?.[1];
 }
 
+/** A node can have a second runtime that is not in use, so one counts as stopped only if none runs. */
+function findStoppedRuntime(output: ProbeOutput): string | undefined {
+  const installed = runtimeServices.filter(service => readServiceState(output, service) !== undefined);
+  return installed.some(service => readServiceState(output, service) === 'active') ? undefined : installed[0];
+}
+
 function numberLines(text: string): ReadonlyMap<number, string> {
   return new Map(text.split('\n').map((line, index) => [index + 1, line]));
 }
@@ -161,14 +170,15 @@ function findProcess(
 function readDataFiles(
   output: ProbeOutput,
   dataDirectory: string,
-): Pick<NodeProfile, 'hasData' | 'writtenAt' | 'replacedAt'> {
-  const find = (name: 'written' | 'replaced') =>
+): Pick<NodeProfile, 'hasData' | 'writtenAt' | 'replacedAt' | 'unmountedVolume'> {
+  const find = (name: 'written' | 'replaced' | 'unmounted') =>
     output.all(name).find(({ path }) => path.replace(/\/+$/, '') === dataDirectory);
   const lines = find('written')?.text.split('\n').filter(Boolean) ?? [];
   return {
     hasData: lines.some(line => line.endsWith('/db')) && lines.some(line => line.endsWith('.wal')),
     writtenAt: Math.max(0, ...lines.map(line => Number.parseInt(line, 10) * second || 0)) || undefined,
     replacedAt: Number(find('replaced')?.text) * second || undefined,
+    unmountedVolume: /^\/\S{1,300}/.exec(find('unmounted')?.text ?? '')?.[0],
   };
 }
 

@@ -60,16 +60,16 @@ describe('the steps on a node whose data belongs to a different user', () => {
     assert.match(carryOut({ kind: 'swapData', node }), /Permission denied.*exit 1$/s);
     shell('rm -r data; install -d -o nobody home; ln -s ../private home/data');
     node = { ...node, dataDirectory: join(folder, 'home/data') };
-    assert.match(carryOut({ kind: 'checkLauncher', node }), /other than its owner/);
+    assert.match(carryOut({ kind: 'checkNode', node }), /other than its owner/);
     assert.match(carryOut({ kind: 'setAside', node }), /Permission denied.*exit 1$/s);
     assert.ok(existsSync(join(folder, 'private/member/file')));
   });
 
   it('refuse a data directory that several users can change', () => {
-    assert.equal(carryOut({ kind: 'checkLauncher', node }), 'exit 0');
+    assert.equal(carryOut({ kind: 'checkNode', node }), 'exit 0');
     for (const change of ['chown root:daemon data; chmod 770 data', 'chown root:root data', 'chmod 707 data']) {
       shell(change);
-      assert.match(carryOut({ kind: 'checkLauncher', node }), /other than its owner/, change);
+      assert.match(carryOut({ kind: 'checkNode', node }), /other than its owner/, change);
     }
   });
 

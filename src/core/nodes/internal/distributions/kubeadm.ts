@@ -17,7 +17,6 @@ import { restoreEachMember } from '../../planRestore';
 import { isSimpleFlag, maxWaitSeconds, requireCondition, requireTrusted, waitUntil } from '../../scriptGuards';
 import { hostOfUrl } from '../../urlParts';
 import {
-  checkDataOwner,
   checkRelease,
   commonDriver,
   etcdctl,
@@ -32,6 +31,7 @@ import {
   controlPlaneSteps,
   isKubeletExpired,
   parkManifest,
+  requirePkill,
   restartKubelet,
   returnManifest,
   signalAll,
@@ -122,18 +122,19 @@ const driver: Driver = {
     ...linkTools(),
     requireCondition(hasTools, 'containerd does not have the image of etcd. Pull it, or install etcdctl and etcdutl.'),
   ],
-  checkLauncher: () => [
+  checkTools: () => [...commonDriver.checkTools(), requirePkill],
+  checkNode: () => [
     findManifest,
     requireCondition(
       `grep -qE "^ *path: ($data|\${data%/*})/?$" "$manifest" && ! grep -qe -wal-dir "$manifest"`,
       'The manifest has a different data directory, or a separate one for the log.',
     ),
-    requireCondition(
-      `[ "$(grep -rlE --exclude='.*' '^  name: etcd$' ${manifestsFolder} | grep -cv '/etcd.yaml$')" = 0 ]`,
-      `${manifestsFolder} has a copy of etcd.yaml.`,
-    ),
-    ...checkDataOwner,
+    `copies=$(find -L ${manifestsFolder} -maxdepth 1 -type f ! -name '.*' ! -name etcd.yaml -exec grep -lE '^  name: etcd$' {} + || true)`,
+    '[ -z "$copies" ] ||\n  fail "The kubelet would run this copy of etcd.yaml. Move it out of its folder first: $copies"',
+    ...commonDriver.checkNode(),
     requireKubeletCertificate,
+  ],
+  checkLauncher: () => [
     requireCondition(`${restartKubelet} && sleep 3 && systemctl is-active kubelet`, 'The kubelet does not start.'),
   ],
   checkSnapshot: step => [
@@ -183,7 +184,7 @@ const driver: Driver = {
   // The keys of the CAs never change, and must not be spread.
   keepCertificates: () => [
     requireTrusted('kubeadm'),
-    `[ -e "$work/kubernetes.tar" ] || (cd /etc/kubernetes &&\n  tar -chf "$work/partial" --exclude='*ca.key' --exclude=sa.key pki manifests *.conf && mv "$work/partial" "$work/kubernetes.tar")`,
+    `[ -e "$work/kubernetes.tar" ] || (cd /etc/kubernetes &&\n  find -L pki manifests *.conf -type f ! -name '*ca.key' ! -name sa.key -exec tar -chf "$work/partial" {} + &&\n  mv "$work/partial" "$work/kubernetes.tar")`,
   ],
   // etcd and the API server read new certificates without a restart.
   renewCertificates: ({ role }) => [`kubeadm certs renew ${role ? kubeadmCertificates[role].name : 'all'}`],
@@ -208,10 +209,7 @@ const driver: Driver = {
     const to = hostOfUrl(node.peerUrl);
     const files = `${manifestsFolder}/*.yaml /etc/kubernetes/*.conf /var/lib/kubelet/kubeadm-flags.env /etc/hosts`;
     return /^[\d.]+ [\w.]+$/.test(`${from} ${to}`)
-      ? [
-          requireCondition(`ip -o address | grep -qF ' ${to}/'`, `This machine does not have the address ${to}.`),
-          `sed -i 's/\\b${from.replaceAll('.', '\\.')}\\b/${to}/g' \\\n  ${files}`,
-        ]
+      ? [`sed -i 's/\\b${from.replaceAll('.', '\\.')}\\b/${to}/g' \\\n  ${files}`]
       : undefined;
   },
   // The container runtime is asked, because the API server may be down if its etcd is.

@@ -12,7 +12,6 @@ import { restoreEachMember } from '../../planRestore';
 import { isSimpleFlag, requireCondition } from '../../scriptGuards';
 import { hostOfUrl } from '../../urlParts';
 import {
-  checkDataOwner,
   checkRelease,
   commonDriver,
   etcdctl,
@@ -21,7 +20,7 @@ import {
   requireStopped,
   waitingSteps,
 } from '../drivers/commonDriver';
-import { checkKeyNames, controlPlaneSteps } from '../drivers/controlPlaneSteps';
+import { checkKeyNames, controlPlaneSteps, requirePkill } from '../drivers/controlPlaneSteps';
 import type { Commands, Driver } from '../drivers/driver';
 import type { Distribution } from './distribution';
 
@@ -108,13 +107,23 @@ const driver: Driver = {
       'Install etcdctl and etcdutl beside etcd. Only root may be able to change them and their folder.',
     ),
   ],
-  checkLauncher: ({ node }) => [
+  checkTools: () => [
+    ...commonDriver.checkTools(),
+    requirePkill,
+    requireCondition(
+      'sed --follow-symlinks -n p /dev/null && tar -cPf /dev/null /dev/null',
+      'Changing the settings of a unit requires the sed and the tar of GNU.',
+    ),
+  ],
+  checkNode: () => [
     requireCondition(
       `grep -qE "$data/?([^[:alnum:]/._-]|$)" "$@" &&\n  [ -z "$(${readSetting('wal-dir')})" ]`,
       'The unit has a different data directory, or a separate one for the log.',
     ),
+    ...commonDriver.checkNode(),
+  ],
+  checkLauncher: ({ node }) => [
     `[ -d "$data" ] || { as_owner mkdir -p -m 700 "$data" && { [ -n "$owner" ] || chown -h ${unitOwner(node)} "$data"; }; }`,
-    ...checkDataOwner,
   ],
   checkSnapshot: step => [
     ...commonDriver.checkSnapshot(step),

@@ -8,7 +8,14 @@ import { shellWord, singleQuoted } from '../../../base/shellQuoting';
 import { createWorkFolder, findWorkFolder, nodeSnapshotFile } from '../../nodePaths';
 import type { NodeSetup } from '../../nodeSetup';
 import type { ListedAs, NodeStep } from '../../nodeStep';
-import { checkFreeSpace, maxWaitSeconds, requireCondition, waitUntil } from '../../scriptGuards';
+import {
+  checkFreeSpace,
+  guardTools,
+  maxWaitSeconds,
+  requireCondition,
+  requirePrograms,
+  waitUntil,
+} from '../../scriptGuards';
 import { hostOfUrl, peerPortOfUrl } from '../../urlParts';
 import type { Commands, Driver } from './driver';
 import { launchCommand } from './launchCommand';
@@ -42,13 +49,17 @@ export function linkTools(folder = '/usr/local/bin'): Commands {
   ];
 }
 
-/** `as_owner` can change the data directory only if it belongs to the one user who can replace it. */
-export const checkDataOwner: Commands = [
+/** The checks of a data directory, wherever it is. */
+const checkDataDirectory: Commands = [
+  'point=$(find_unmounted "$data")',
+  '[ -z "$point" ] ||\n  fail "The volume $point is not mounted. Mount it first: it can have the data."',
+  // `as_owner` can change the data directory only if it belongs to the one user who can replace it.
   'owner=$(find_owner "$data")',
   requireCondition(
     `[ -z "$owner" ] || stat -L -c '%U %u' "$data" | grep -qwF -e "$owner"`,
     'A user other than its owner can change or replace the data directory. Check that with namei -l, and correct the owners and modes.',
   ),
+  requireCondition('(as_owner true)', 'Working as the owner of the data requires setpriv and setsid of util-linux.'),
 ];
 
 /** etcdctl refuses a flag whose variable is set, and the user's shell can have it. */
@@ -186,7 +197,9 @@ export const commonDriver = {
   },
   prepare: () => [createWorkFolder],
   provideTools: () => [...linkTools(), requireCondition(hasTools, 'Install etcdctl where only root can change it.')],
-  checkLauncher: () => checkDataOwner,
+  checkTools: () => [requirePrograms([...guardTools, 'sha256sum', 'od'])],
+  checkNode: () => checkDataDirectory,
+  checkLauncher: () => [],
   checkSnapshot: ({ bytes }) => [
     // The last 32 bytes of a snapshot are the SHA-256 of the rest.
     `digest=$(tail -c 32 ${nodeSnapshotFile} | od -An -v -tx1 | tr -d ' \\n')`,
@@ -195,7 +208,7 @@ export const commonDriver = {
       'The copy of the snapshot is missing or corrupted.',
     ),
     'as_owner mkdir -p -m 700 "$data"',
-    checkFreeSpace('"$data"', bytes),
+    ...checkFreeSpace('"$data"', bytes),
   ],
   requireMajority: ({ through, minMembers, clusterId }) => {
     const distinct = (name: string) => `echo "$fields" | ${pickField(name)} | sort -u`;
@@ -229,7 +242,7 @@ export const commonDriver = {
   },
   // A machine that refuses a connection is on. A firewall can drop the peer port alone.
   requireGone: ({ peerUrls }) => [
-    'command -v bash',
+    requirePrograms(['bash']),
     ...peerUrls.flatMap(url =>
       [peerPortOfUrl(url), 22].map(port =>
         requireCondition(
@@ -240,7 +253,7 @@ export const commonDriver = {
     ),
   ],
   requireNoListener: ({ peerUrls }) => [
-    'command -v bash',
+    requirePrograms(['bash']),
     ...peerUrls.map(url =>
       requireCondition(
         `! timeout 4 bash -c ': </dev/tcp/"$0"/${peerPortOfUrl(url)}' ${shellWord(hostOfUrl(url))} 2>/dev/null`,
@@ -248,7 +261,7 @@ export const commonDriver = {
       ),
     ),
   ],
-  checkSpace: ({ bytes }) => ['as_owner mkdir -p -m 700 "$data"', checkFreeSpace('"$data"', bytes)],
+  checkSpace: ({ bytes }) => checkFreeSpace('"$data"', bytes),
   requireNoLaterWrites: ({ node, revision }) => [
     `revision=$(${etcdctlAt([node.endpoint])} endpoint status -w fields 2>/dev/null | ${pickField('Revision')})`,
     requireCondition(`[ "\${revision:-0}" -le ${revision} ]`, 'The member has writes that the plan does not know.'),
@@ -319,6 +332,21 @@ export const commonDriver = {
       ...through.map(endpoint => `${etcdctlAt([endpoint])} defrag --command-timeout=10m`),
     ]),
   disarmAlarms: ({ node, through = [node.endpoint] }) => [`${etcdctlAt(through)} alarm disarm`],
+  requireAddress: ({ node }) => {
+    const address = hostOfUrl(node.peerUrl);
+    return [
+      requirePrograms(['ip']),
+      requireCondition(
+        `ip -o address | grep -qF ${shellWord(` ${address}/`)}`,
+        `This machine does not have the address ${address}.`,
+      ),
+    ];
+  },
+  mountVolume: ({ mountPoint }) => [
+    requireStopped,
+    `mount ${shellWord(mountPoint)} || systemctl start ${shellWord(mountPoint)}`,
+    requireCondition('[ -z "$(find_unmounted "$data")" ]', 'The volume is still not mounted. etcd stays stopped.'),
+  ],
   keepCertificates: () => [],
   resumeProcess: () => ['pkill -CONT -x etcd'],
   ...waitingSteps(() => undefined),

@@ -19,9 +19,12 @@ export const isKubeletExpired =
 export const restartKubelet = 'systemctl restart kubelet';
 
 export function parkManifest(name: string): Commands {
+  const active = `${manifestsFolder}/${name}`;
+  const parked = `${stoppedManifestsFolder}/${name}`;
   return [
     `mkdir -p ${stoppedManifestsFolder}`,
-    `[ ! -e ${manifestsFolder}/${name} ] || mv --backup=numbered ${manifestsFolder}/${name} ${stoppedManifestsFolder}/`,
+    `[ ! -e ${active} ] || [ ! -e ${parked} ] || mv ${parked} ${parked}.$(date +%s)`,
+    `[ ! -e ${active} ] || mv ${active} ${parked}`,
     `sync -f ${stoppedManifestsFolder}`,
   ];
 }
@@ -41,6 +44,12 @@ export function returnManifest(name: string): Commands {
 export function signalAll(signal: 'TERM' | 'KILL', pattern: string): string {
   return `{ pkill -${signal} --ns 1 --nslist net -f ${pattern}; [ $? = 1 ]; }`;
 }
+
+/** The pkill of BusyBox lacks that option, and then exits as if no process were left. */
+export const requirePkill = requireCondition(
+  'pkill --help 2>&1 | grep -q -e --nslist',
+  'The steps require the pkill of procps, which has the option --nslist.',
+);
 
 const hasApiServerUnit = 'systemctl cat kube-apiserver >/dev/null 2>&1';
 const hasApiServerPod = `[ -e ${manifestsFolder}/kube-apiserver.yaml ]`;

@@ -1,10 +1,11 @@
 /**
- * A driver writes the commands of one distribution. They run as root in sh, bash and zsh, with GNU's tools. A step can
- * be repeated after it was interrupted, and it deletes only files that it has created itself.
+ * A driver writes the commands of one distribution. They run as root in sh, bash and zsh, with the tools of GNU,
+ * uutils or BusyBox; the step `checkTools` names what they cannot do without. A step can be repeated after it was
+ * interrupted, and it deletes only files that it has created itself.
  *
  * `nodeScript.ts` chains the commands, and defines `$run`, `$work`, `$data`, `fail`, `within`, `pause` and the
- * functions of `ownership.ts` for them. `"$@"` are the files of a unit. Whatever changes the data directory runs with
- * `as_owner`.
+ * functions of `ownership.ts` and `volumes.ts` for them. `"$@"` are the files of a unit. Whatever changes the data
+ * directory runs with `as_owner`.
  */
 import type { NodeStep, StepKind } from '../../nodeStep';
 
