@@ -52,6 +52,13 @@ describe('archives of a write-ahead log', () => {
     return unpackLog(path, join(directory, 'unpacked'));
   };
 
+  it('keep a database that the leader has sent only if the member has accepted it', async () => {
+    const received = ['0000000000000004', '0000000000000005'].map(index => `member/snap/${index}.snap.db`);
+    const names = [...received, `member/snap/${saved}`, 'member/snap/db', `member/wal/${segment}`];
+    const log = await unpacked(await archive(...names.map(name => ({ name }))));
+    assert.deepEqual((await readdir(log.path)).sort(), ['2.db', 'snap', 'wal']);
+  });
+
   it('unpack to the files of one member and the snapshots beside it, with their times', async () => {
     const names = [`member/snap/${saved}`, 'member/snap/db', `member/wal/${segment}`, 'now.db', 'member/wal/0.tmp'];
     for (const pack of [gzipSync, (bytes: Buffer) => bytes]) {

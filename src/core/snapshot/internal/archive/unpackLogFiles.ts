@@ -1,4 +1,4 @@
-import { mkdir } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createPrivateFile, statRegularFile } from '../../../base/regularFile';
 import { archiveEntries } from '../../archiveEntries';
@@ -42,6 +42,7 @@ export async function* unpackLogFiles({ path, folder }: LogArchive): AsyncGenera
       }
       yield progress.read / Math.max(1, size);
     }
+    await Promise.all(names.listRefusedSnapshots().map(name => rm(join(folder, name))));
   } catch (error) {
     throw unpackError(error, path);
   }
@@ -83,6 +84,8 @@ class ArchiveNames {
   /** Where the archive has the first file of each folder. The log can be apart from the rest (`--wal-dir`). */
   private readonly places = new Map<string, string>();
   private snapshots = 0;
+  /** The names of the databases that a leader has sent, with their Raft indexes in hexadecimal digits. */
+  private readonly received = new Map<string, string>();
 
   /**
    * Returns a path in the folder of the unpacked files, or undefined if the file is not needed.
@@ -114,7 +117,22 @@ class ArchiveNames {
         return isNew ? file : undefined;
       }
     }
-    return name.endsWith('.db') ? this.nextSnapshot() : undefined;
+    const target = name.endsWith('.db') ? this.nextSnapshot() : undefined;
+    const index = /(?:^|\/)snap\/([0-9a-f]{16})\.snap\.db$/.exec(name)?.[1];
+    if (target && index) {
+      this.received.set(target, index);
+    }
+    return target;
+  }
+
+  /**
+   * Returns the databases that a leader has sent, and that the member has not accepted with a snap file. They are not
+   * its data: a member that is ahead of its leader gets one every few seconds, and keeps its own (etcd 3.6.17).
+   */
+  listRefusedSnapshots(): readonly string[] {
+    const isAccepted = (index: string) => [...this.taken].some(file => file.endsWith(`-${index}.snap`));
+    const refused = [...this.received].filter(([, index]) => !isAccepted(index));
+    return this.taken.has('snap/db') ? refused.map(([name]) => name) : [];
   }
 
   /** Returns true for a file of a member that was left out on purpose. */
