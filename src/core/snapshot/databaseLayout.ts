@@ -48,15 +48,23 @@ const noFreelist = 2 ** 64;
  * `checksum`, `pageSize`, and `format`, a `FileFormat`, if it is known; `snapshot.tooLarge`; `snapshot.unreadable`.
  */
 export function readDatabaseLayout(file: number, fileSize: number): DatabaseLayout {
+  return parseDatabaseLayout((position, length) => readUpTo(file, position, length), fileSize);
+}
+
+/** Returns fewer bytes at the end of a file. */
+type ReadBytes = (position: number, length: number) => Uint8Array;
+
+/** As {@link readDatabaseLayout}, for a file that is not open on this machine. */
+export function parseDatabaseLayout(read: ReadBytes, fileSize: number): DatabaseLayout {
   if (fileSize === 0) {
     throw new EtcdscopeError('snapshot.notDatabase', { reason: 'empty' });
   }
-  const first = readMeta(file, 0);
-  const second = first.problem === undefined ? readMeta(file, first.pageSize) : findSecondMeta(file);
+  const first = readMeta(read, 0);
+  const second = first.problem === undefined ? readMeta(read, first.pageSize) : findSecondMeta(read);
   const valid = [first, second].filter(meta => meta !== undefined && meta.problem === undefined) as Meta[];
   const [newest, older] = valid.sort((a, b) => (a.transaction < b.transaction ? 1 : -1));
   if (!newest) {
-    const format = fileFormatOf(readUpTo(file, 0, formatBytes));
+    const format = fileFormatOf(read(0, formatBytes));
     throw new EtcdscopeError('snapshot.notDatabase', { reason: first.problem, ...(format && { format }) });
   }
   const pageCount = Math.min(newest.highWater, Math.floor(fileSize / newest.pageSize));
@@ -79,9 +87,9 @@ export function readDatabaseLayout(file: number, fileSize: number): DatabaseLayo
  * Finds the second meta page if the first one is invalid. The page size is then unknown, so all possible positions are
  * tried.
  */
-function findSecondMeta(file: number): Meta | undefined {
+function findSecondMeta(read: ReadBytes): Meta | undefined {
   for (let pageSize = smallestPage; pageSize <= largestPage; pageSize *= 2) {
-    const meta = readMeta(file, pageSize);
+    const meta = readMeta(read, pageSize);
     if (meta.problem === undefined && meta.pageSize === pageSize) {
       return meta;
     }
@@ -98,8 +106,8 @@ interface Meta {
   readonly transaction: bigint;
 }
 
-function readMeta(file: number, position: number): Meta {
-  const bytes = readUpTo(file, position, pageHeaderBytes + metaBytes);
+function readMeta(read: ReadBytes, position: number): Meta {
+  const bytes = read(position, pageHeaderBytes + metaBytes);
   const meta = bytes.subarray(pageHeaderBytes);
   const problem = metaProblem(meta);
   if (meta.length < metaBytes) {

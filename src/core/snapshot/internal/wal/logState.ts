@@ -30,14 +30,7 @@ type RecordedState = { -readonly [Name in Exclude<keyof LogState, 'damage'>]: Lo
  * @throws EtcdscopeError `snapshot.unreadable`.
  */
 export function* readLogState(segments: readonly JobFile[]): Generator<number, LogState> {
-  const state: RecordedState = {
-    memberId: 0n,
-    clusterId: 0n,
-    lastIndex: 0,
-    lastTerm: 0,
-    committed: 0,
-    savedIndexes: [],
-  };
+  const state = emptyState();
   const memory = new SegmentMemory();
   let damage: LogState['damage'];
   let sum = 0;
@@ -54,6 +47,29 @@ export function* readLogState(segments: readonly JobFile[]): Generator<number, L
   }
   const savedIndexes = state.savedIndexes.filter(index => index <= state.committed);
   return { ...state, savedIndexes, ...(damage && { damage }) };
+}
+
+function emptyState(): RecordedState {
+  return { memberId: 0n, clusterId: 0n, lastIndex: 0, lastTerm: 0, committed: 0, savedIndexes: [] };
+}
+
+/**
+ * Returns what both ends of the last file of a log say. Each file begins with the IDs. A number is 0 if it is unknown.
+ * @param end Can begin within a record, at a multiple of 8.
+ */
+export function readLogEnds(
+  start: Uint8Array,
+  end: Uint8Array,
+): Pick<LogState, 'memberId' | 'clusterId' | 'committed'> {
+  const [first, last] = [start, end].map(bytes => Buffer.from(bytes)) as [Buffer, Buffer];
+  const atStart = emptyState();
+  readSegment(atStart, new LogRecords(first), first, true);
+  const atEnd = emptyState();
+  const records = new LogRecords(last);
+  while (records.skipCorrupted()) {
+    readSegment(atEnd, records, last, true);
+  }
+  return { memberId: atStart.memberId, clusterId: atStart.clusterId, committed: atEnd.committed || atStart.committed };
 }
 
 /** Applies the records of one file to the state. Returns the damage that ends them, if any. */
