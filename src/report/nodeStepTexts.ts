@@ -44,6 +44,7 @@ function fixedTexts() {
   return {
     rebuild: l10n.t('Write the snapshot to restore'),
     upload: l10n.t('Copy the snapshot'),
+    copyData: l10n.t('Copy the data directory'),
     prepare: l10n.t('Keep a copy of the logs and the settings'),
     provideTools: l10n.t('Get etcdctl and etcdutl'),
     checkTools: l10n.t('Check that the required programs are installed'),

@@ -6,6 +6,6 @@ export function relocateBlock(block: string, root: string): string {
   return block
     .replaceAll(/\/var\/lib\/etcdscope|\/etc\/(?:systemd|kubernetes)/g, `${root}$&`)
     .replaceAll(/ssh \S+ "sudo (.*)"/g, '$1')
-    .replaceAll('pkill ', 'false ')
+    .replaceAll(/pkill -(?!-help)/g, 'false -')
     .replaceAll(/\b(?:journalctl|sync) /g, 'true ');
 }

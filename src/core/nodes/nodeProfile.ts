@@ -118,3 +118,14 @@ export function localClient({ client, flags }: NodeProfile): ClientFiles {
     ? client
     : { ...client, certificateFile: flags.get(`${side}cert-file`), keyFile: flags.get(`${side}key-file`) };
 }
+
+/**
+ * Returns the copies of a folder `member` on a node that etcd is not set to use. A repair has announced the loss of
+ * what it has set aside, so its folders are left out.
+ */
+export function listUnusedFolders({ databases, dataDirectory }: NodeProfile): readonly string[] {
+  const folders = databases.flatMap(({ path }) => /^(.+)\/snap\/db$/.exec(path)?.[1] ?? []);
+  return folders.filter(
+    path => path !== `${dataDirectory}/member` && !/\/(?:staged|member\.before)-[\d-]{15}/.test(path),
+  );
+}

@@ -5,8 +5,7 @@ import { distributionOf } from './distributions';
 import { findSettings } from './internal/distributions/systemd';
 import type { Commands } from './internal/drivers/driver';
 import { findWorkFolder } from './nodePaths';
-import type { NodeSetup } from './nodeSetup';
-import { setupPlaceholders } from './nodeSetup';
+import { type NodeSetup, setupPlaceholders } from './nodeSetup';
 import type { NodeStep, StepKind } from './nodeStep';
 import { defineAsOwner, defineFindOwner, defineIsTrusted } from './ownership';
 import { requireCondition } from './scriptGuards';
@@ -20,7 +19,7 @@ export function writeStepCommands<Kind extends StepKind>(step: NodeStep<Kind>, r
   return distributionOf(step.node).driver[step.kind]?.(step, run);
 }
 
-const localKinds: readonly StepKind[] = ['rebuild', 'upload', 'createJoinToken', 'copyAuthority'];
+const localKinds: readonly StepKind[] = ['rebuild', 'upload', 'copyData', 'createJoinToken', 'copyAuthority'];
 
 /** Returns true if a step runs on the user's machine, and not on its node. */
 export function isLocalStep({ kind, node }: NodeStep): boolean {

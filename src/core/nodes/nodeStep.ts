@@ -37,6 +37,8 @@ export interface StepFields {
   /** Copies a snapshot from the user's machine into the work folder. */
   upload: { readonly file: string };
 
+  /** Runs on the user's machine: writes an archive of the data directory. */
+  copyData: { readonly file: string; readonly isOnNode: boolean };
   /** Checks that this is the right machine, and keeps a copy of its logs and settings in the work folder. */
   prepare: object;
   provideTools: object;
@@ -121,8 +123,8 @@ export interface StepFields {
   issueCertificate: { readonly role: CertificateRole };
   /** Checks that the node has the address in its peer URL. */
   requireAddress: object;
-  /** Replaces an IPv4 address with that in the peer URL of the node. */
-  changeAddress: { readonly from: string };
+  /** Replaces an IPv4 address with that in the peer URL of the node, and those of the `others` that have moved. */
+  changeAddress: { readonly from: string; readonly others?: readonly (readonly [from: string, to: string])[] };
   /** Mounts a volume of /etc/fstab, or of a mount unit. */
   mountVolume: { readonly mountPoint: string };
   /** Gives the data directory to the user that runs etcd. */

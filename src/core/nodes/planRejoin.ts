@@ -4,10 +4,8 @@
  * The steps that give a member a new copy of the data. Source: etcd.io, "Runtime reconfiguration".
  */
 import { presentItems } from '../base/collections';
-import type { NodeSetup, Peer } from './nodeSetup';
-import { formatInitialCluster } from './nodeSetup';
-import type { ListedAs, NodeStep } from './nodeStep';
-import { stepsOn } from './nodeStep';
+import { formatInitialCluster, type NodeSetup, type Peer } from './nodeSetup';
+import { type ListedAs, type NodeStep, stepsOn } from './nodeStep';
 
 export interface Rejoin extends ListedAs {
   readonly node: NodeSetup;

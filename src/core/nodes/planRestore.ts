@@ -1,8 +1,6 @@
 /** The steps that restore a cluster from a snapshot. Nothing stops before everything is ready. */
-import type { NodeSetup } from './nodeSetup';
-import { formatInitialCluster } from './nodeSetup';
-import type { NodeStep, SnapshotNeeds } from './nodeStep';
-import { stepsOn } from './nodeStep';
+import { formatInitialCluster, type NodeSetup } from './nodeSetup';
+import { type NodeStep, type SnapshotNeeds, stepsOn } from './nodeStep';
 import { joinExisting } from './planRejoin';
 
 export interface RestoreInput {

@@ -31,6 +31,9 @@ function allSteps(system: NodeSetup['system'], text = 'a'): readonly NodeStep[] 
     { kind: 'updateMember', node, through },
     { kind: 'freeSpace', node, through, id: 'a1' },
     { kind: 'parkCopy', node, fileName: text },
+    { kind: 'requireAddress', node },
+    { kind: 'mountVolume', node, mountPoint: `/${text}` },
+    { kind: 'copyData', node, file: text, isOnNode: false },
   ];
 }
 

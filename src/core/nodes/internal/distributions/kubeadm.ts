@@ -205,11 +205,12 @@ const driver: Driver = {
       `install -m 600 "$work/pki/${pair}.key" ${kubeadmPkiFolder}/${pair}.key`,
     ];
   },
-  changeAddress: ({ node, from }) => {
-    const to = hostOfUrl(node.peerUrl);
+  changeAddress: ({ node, from, others = [] }) => {
+    const moves = [[from, hostOfUrl(node.peerUrl)] as const, ...others];
+    const expressions = moves.map(([old, current]) => `-e 's/\\b${old.replaceAll('.', '\\.')}\\b/${current}/g'`);
     const files = `${manifestsFolder}/*.yaml /etc/kubernetes/*.conf /var/lib/kubelet/kubeadm-flags.env /etc/hosts`;
-    return /^[\d.]+ [\w.]+$/.test(`${from} ${to}`)
-      ? [`sed -i 's/\\b${from.replaceAll('.', '\\.')}\\b/${to}/g' \\\n  ${files}`]
+    return moves.every(move => /^[\d.]+ [\w.]+$/.test(move.join(' ')))
+      ? [`sed -i ${expressions.join(' ')} \\\n  ${files}`]
       : undefined;
   },
   // The container runtime is asked, because the API server may be down if its etcd is.

@@ -195,6 +195,11 @@ export const commonDriver = {
     const receive = `umask 077 && mkdir -p ${folder} && cat >${folder}/snapshot.db`;
     return [`${runAsRootOn(node, receive)} <${shellWord(file)}`];
   },
+  copyData: ({ node, file, isOnNode }) => {
+    const pack = `cd ${shellWord(node.dataDirectory)} && tar -czf - member`;
+    // The archive has all Secrets.
+    return [`(umask 077 && ${isOnNode ? `(${pack})` : runAsRootOn(node, pack)} >${shellWord(file)})`];
+  },
   prepare: () => [createWorkFolder],
   provideTools: () => [...linkTools(), requireCondition(hasTools, 'Install etcdctl where only root can change it.')],
   checkTools: () => [requirePrograms([...guardTools, 'sha256sum', 'od'])],
