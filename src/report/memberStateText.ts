@@ -12,6 +12,9 @@ export function describeMemberState(state: MemberState): string {
     case 'serving':
       return l10n.t('serving');
     case 'diverged':
+      if (state.by === 'files') {
+        return l10n.t('has writes that others lack');
+      }
       return state.by === 'history' ? l10n.t('in a different cluster') : l10n.t('has different data');
     case 'learner':
       return l10n.t('learner');

@@ -74,3 +74,8 @@ export function isSignedBy(chain: readonly X509Certificate[], authority: X509Cer
     each => each.raw.equals(authority.raw) || (each.issuer === authority.subject && hasValidSignature(each, authority)),
   );
 }
+
+/** Returns true if a certificate has the extended usage clientAuth, or no such limit (RFC 5280, 4.2.1.12). */
+export function permitsCalls({ keyUsage }: X509Certificate): boolean {
+  return !keyUsage || keyUsage.includes('1.3.6.1.5.5.7.3.2');
+}

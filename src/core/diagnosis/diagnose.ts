@@ -2,6 +2,7 @@
  * Finds out why an etcd does not work, from its answers, files and logs. A new cause is one rule here, or one row of a
  * table in `logs`.
  */
+
 import { groupBy } from '../base/collections';
 import type { MemberState } from '../health/memberState';
 import { hideCredentials } from '../kubernetes/hideCredentials';
@@ -9,12 +10,10 @@ import type { NodeProfile } from '../nodes/nodeProfile';
 import type { DiagnosedCluster } from './diagnosedCluster';
 import type { DiagnosticFile } from './diagnosticFile';
 import type { Evidence } from './evidence';
-import type { Finding, RemarkId, Rule, SymptomId } from './finding';
-import { certain } from './finding';
+import { type CauseId, certain, type Finding, type RemarkId, type Rule, type SymptomId } from './finding';
 import { assembleCluster } from './internal/assembleCluster';
 import { decideStates } from './internal/decideStates';
-import type { UnreadFile } from './internal/readDiagnostics';
-import { readDiagnostics } from './internal/readDiagnostics';
+import { readDiagnostics, type UnreadFile } from './internal/readDiagnostics';
 import {
   answeredSpaceAlarm,
   answersForOtherCluster,
@@ -38,15 +37,24 @@ import {
 } from './internal/rules/membershipRules';
 import {
   duplicateManifest,
+  forcedByFlag,
   invalidManifest,
   lostAddress,
   missingManifest,
   nodeCertificates,
   stoppedService,
+  unmountedVolume,
 } from './internal/rules/nodeRules';
 import { otherErrors, remarks, symptoms } from './internal/rules/otherFindings';
 import { checkAgainstAnswers, isCoveredBy } from './internal/rules/overruling';
 import { findPastTrouble } from './internal/rules/pastRules';
+import {
+  dataOfOtherCluster,
+  dataOfOtherMember,
+  missingData,
+  newestDataUnused,
+  unsharedWrites,
+} from './internal/rules/positionRules';
 import { programCause } from './internal/rules/programRules';
 import { olderThanData } from './internal/rules/releaseRules';
 import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './internal/rules/startRules';
@@ -79,12 +87,18 @@ export interface Diagnosis {
  * consequences.
  */
 const presentRules: readonly Rule[] = [
+  unmountedVolume,
+  dataOfOtherMember,
+  forcedByFlag,
+  newestDataUnused,
+  unsharedWrites,
   resetNode,
   duplicateManifest,
   invalidManifest,
   missingManifest,
   startedEmpty,
   answersForOtherCluster,
+  dataOfOtherCluster,
   lostAddress,
   silentMachines,
   neverStarted,
@@ -114,6 +128,7 @@ const recordedRules: readonly Rule[] = [
   schemeMismatch,
   certificates,
   addedMemberNotStarted,
+  missingData,
   unreachablePeers,
   programCause,
   stoppedService,
@@ -168,7 +183,7 @@ export async function diagnose(
     );
   const isDisturbed = causes.some(({ members }) => members.length > 0) || cluster.failures.length > 0;
   const shown = {
-    causes: merged(causes.toSorted((a, b) => rankCause(a) - rankCause(b))),
+    causes: merged(causes.toSorted((a, b) => rankCause(cluster, a) - rankCause(cluster, b))),
     symptoms: merged(unexplained),
   };
   const quoted = [...shown.causes, ...shown.symptoms].flatMap(({ evidence }) => evidence);
@@ -188,9 +203,12 @@ export async function diagnose(
   };
 }
 
-/** The rules find causes in the order of their weight, except that a learner, which costs no vote, shows early. */
-function rankCause({ id }: Finding): number {
-  return Number(id === 'learner-not-started');
+/**
+ * The rules find causes in the order of their weight, with two exceptions. A learner costs no vote. A member that was
+ * removed costs none either, and cannot return before the quorum does.
+ */
+function rankCause({ quorum }: DiagnosedCluster, { id }: Finding): number {
+  return Number(id === 'learner-not-started' || (id === 'member-removed' && quorum === 'lost'));
 }
 
 function findCauses(cluster: DiagnosedCluster): {
@@ -217,17 +235,43 @@ function findCauses(cluster: DiagnosedCluster): {
   return { causes, overruled };
 }
 
-/** Returns one finding for each id, with all its members. */
+/** The texts of these causes name their subject as one file, flag or unit, which can differ between the members. */
+const causesWithOwnSubject: readonly string[] = [
+  'volume-not-mounted',
+  'data-of-other-member',
+  'manifest-duplicate',
+  'manifest-invalid',
+  'manifest-missing',
+  'service-stopped',
+  'data-dir-not-mounted',
+  'probe-port-differs',
+  'api-server-setting',
+  'settings-unreadable',
+  'cert-unreadable',
+  'unknown-flag',
+  'env-shadows-flag',
+  'listen-name-unknown',
+  'port-in-use',
+  'data-of-newer-release',
+  'killed',
+] satisfies CauseId[];
+
+/** Returns one finding for each id, with all its members, unless that would give one member the subject of another. */
 function merged<Id extends string>(findings: readonly Finding<Id>[]): readonly Finding<Id>[] {
-  return [...groupBy(findings, ({ id }) => id).values()].map(same => {
+  const identify = ({ id, subject }: Finding<Id>) => (causesWithOwnSubject.includes(id) ? `${id} ${subject}` : id);
+  // The subject is a part of a line. Commands need it exactly, also if it is a path that looks random.
+  const clean = (subject: string | undefined) => subject && hideCredentials(subject, { keepsOpaque: true });
+  return [...groupBy(findings, identify).values()].map(same => {
     // Each member gets its first line before any gets a second one.
     const lines = [0, 1, 2, 3].flatMap(index => same.flatMap(({ evidence }) => evidence[index] ?? []));
     const distinct = new Map(lines.map(line => [`${line.file}:${line.line || line.text}`, line]));
     const first = same[0] as Finding<Id>;
     return {
       ...first,
-      // The subject is a part of a line. Commands need it exactly, also if it is a path that looks random.
-      ...(first.subject && { subject: hideCredentials(first.subject, { keepsOpaque: true }) }),
+      ...(first.subject && { subject: clean(first.subject) }),
+      ...(same.some(({ subject }) => subject !== first.subject) && {
+        subjects: new Map(same.flatMap(({ members, subject }) => members.map(member => [member, clean(subject)]))),
+      }),
       members: [...new Set(same.flatMap(({ members }) => members))],
       periods: same.flatMap(({ periods = [] }) => periods),
       certainty: same.every(({ certainty }) => certainty === 'certain') ? 'certain' : 'likely',
@@ -246,6 +290,6 @@ function quoteLine(line: Evidence): Evidence {
 }
 
 /** Returns the machines that were probed, in the order of the user, also those without a member. */
-export function listProfiles({ cluster }: Diagnosis): readonly NodeProfile[] {
+export function listProfiles({ cluster }: Pick<Diagnosis, 'cluster'>): readonly NodeProfile[] {
   return cluster.files.flatMap(({ node, emptyNode }) => node ?? emptyNode ?? []);
 }

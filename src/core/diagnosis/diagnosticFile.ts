@@ -2,6 +2,7 @@
 
 import type { NodeProfile } from '../nodes/nodeProfile';
 import type { Inquiry } from './liveAnswer';
+import type { MemberPosition } from './memberPosition';
 import type { PortAnswer } from './probePort';
 
 /** Why something was not read. `unknown`: it was read, but has nothing of etcd. */
@@ -24,6 +25,8 @@ export type DiagnosticFile = { readonly name: string } & (
   | { readonly kind: 'node'; readonly profile: NodeProfile }
   /** A machine without a trace of a member. */
   | { readonly kind: 'emptyNode'; readonly profile: NodeProfile }
+  /** `name` is the folder `member` on a node. */
+  | { readonly kind: 'position'; readonly position: MemberPosition }
   | { readonly kind: 'inquiry'; readonly inquiry: Inquiry }
   /** A machine from which ssh got no packet. */
   | { readonly kind: 'silentHost'; readonly message: string }

@@ -4,7 +4,7 @@ import type { Advisory } from '../health/advisories';
 import type { DiagnosedCluster } from './diagnosedCluster';
 import type { Evidence } from './evidence';
 import type { Fault, Reason } from './internal/logs/reasons';
-import type { KnownMember } from './knownMember';
+import { hasOwnAddress, type KnownMember } from './knownMember';
 import type { RunPeriod } from './memberRun';
 import type { ProgramMessageId } from './programMessages';
 
@@ -12,6 +12,13 @@ import type { ProgramMessageId } from './programMessages';
 export type CauseId =
   | Exclude<Fault, 'join-failed'>
   | 'cluster-id-mismatch'
+  | 'data-of-other-member'
+  | 'ahead-of-majority'
+  | 'histories-diverged'
+  | 'volume-not-mounted'
+  | 'newest-data-unused'
+  | 'data-missing'
+  | 'data-exchanged'
   | 'added-member-not-started'
   | 'forced-new-cluster'
   | 'restored-alone'
@@ -72,6 +79,8 @@ export type SymptomId =
   | 'force-flag-set'
   | 'disk-nearly-full'
   | 'manifest-copy'
+  | 'volume-unused'
+  | 'writes-left-behind'
   | 'flags-not-applied'
   | 'program-waits'
   | 'program-ended'
@@ -104,6 +113,8 @@ export interface Finding<Id extends string = CauseId> {
   readonly evidence: readonly Evidence[];
   /** What its text names, such as a flag, an address or a range of keys. It is hostile text. */
   readonly subject?: string | undefined;
+  /** The subject of each member, if they differ. */
+  readonly subjects?: ReadonlyMap<KnownMember, string | undefined>;
   /** When it happened, or when a certificate expires, in milliseconds since 1970. */
   readonly time?: number | undefined;
   /** When trouble that has ended took place. */
@@ -181,14 +192,17 @@ export const lossesOfData: readonly CauseId[] = [
   'db-damaged',
   'wal-damaged',
   'db-not-recoverable',
+  'data-of-other-member',
+  'data-missing',
 ];
 
 /** The causes with which etcd would not start or not be reached, whatever its data. */
 const obstacles =
-  /^(?:manifest-(?:duplicate|invalid)|cert-|ca-differs|disk-f|data-dir-(?:not|read|perm)|unknown-flag|env-shadows|invalid-flags|listen-name|port-in-use|settings-|probe-port|data-of-newer|v2-data)/;
+  /^(?:manifest-(?:duplicate|invalid)|volume-|newest-data|data-exchanged|cert-|ca-differs|disk-f|data-dir-(?:not|read|perm)|unknown-flag|env-shadows|invalid-flags|listen-name|port-in-use|settings-|probe-port|data-of-newer|v2-data)/;
 
 /** @param exception Causes that do not count. */
 export function findingHasObstacle(causes: readonly Finding[], member: KnownMember, exception?: RegExp): boolean {
-  const isObstacle = (id: CauseId) => obstacles.test(id) || (id === 'address-changed' && !member.answer);
+  const canListen = member.answer !== undefined || hasOwnAddress(member);
+  const isObstacle = (id: CauseId) => obstacles.test(id) || (id === 'address-changed' && !canListen);
   return causes.some(({ id, members }) => members.includes(member) && isObstacle(id) && !exception?.test(id));
 }

@@ -1,15 +1,17 @@
 /**
  * A member as a diagnosis knows it, and the questions that rules ask about one.
  */
+
+import { isIPv4 } from 'node:net';
 import type { NodeProfile } from '../nodes/nodeProfile';
-import type { FoundCertificate } from './certificateFile';
-import { certificateOf } from './certificateFile';
-import type { Evidence } from './evidence';
-import { evidenceWithoutLine } from './evidence';
+import { hostOfUrl } from '../nodes/urlParts';
+import { certificateOf, type FoundCertificate } from './certificateFile';
+import { type Evidence, evidenceWithoutLine } from './evidence';
 import type { ListedMember } from './internal/files/pastedOutput';
 import type { ReadFile } from './internal/readDiagnostics';
 import type { Inquiry, LiveAnswer } from './liveAnswer';
-import type { MemberRun } from './memberRun';
+import type { MemberPosition } from './memberPosition';
+import { findLastSignal, type MemberRun } from './memberRun';
 import { isLiteralSetting } from './settingsFile';
 
 export interface KnownMember {
@@ -31,6 +33,8 @@ export interface KnownMember {
   /** A machine with its name or address that has no trace of etcd. */
   emptyNode?: NodeProfile & { readonly folder: string };
   answer?: LiveAnswer;
+  /** From the files on its node. They are not read if it serves like the others. */
+  position?: MemberPosition;
   /** Why it did not answer, if it was asked. */
   refusal?: Inquiry;
   /** What ssh got instead of an answer from its machine. */
@@ -60,6 +64,11 @@ export function peerUrlOf(member: KnownMember): string | undefined {
 
 export function knownMemberId({ runs, ids, listed }: KnownMember): string | undefined {
   return listed?.id ?? runs.findLast(({ id }) => id)?.id ?? [...ids].at(-1);
+}
+
+/** Returns the ID with which a member runs or would start. The member list can have a different one for it. */
+export function storedMemberId({ position, answer }: KnownMember): string | undefined {
+  return answer?.id ?? position?.memberId;
 }
 
 /** Returns what the probe has found at a path of the node of a member. */
@@ -97,4 +106,34 @@ export function initialClusterOf(member: KnownMember): readonly (readonly [name:
 export function parseInitialCluster(value = ''): readonly (readonly [name: string, url: string])[] {
   const entries = value.split(',', maxMembers).map(entry => entry.split('='));
   return entries.flatMap(([name, url]) => (name && url ? [[name, url] as const] : []));
+}
+
+/** Returns the line that shows that the data of a member is from a restore, if that has given it its current ID. */
+export function restoreOf(member: KnownMember) {
+  const { id, clusterId } = member.runs.findLast(run => run.id !== undefined) ?? {};
+  return member.runs
+    .filter(run => run.id === id && run.clusterId === clusterId)
+    .flatMap(run => findLastSignal(run, 'restored') ?? [])
+    .at(-1);
+}
+
+/** Returns an IPv4 address at which a member is set to listen, and that its node is known not to have. */
+export function findLostAddress({ node }: KnownMember): string | undefined {
+  const { flags, addresses = [] } = node ?? {};
+  const hosts = ['listen-peer-urls', 'listen-client-urls']
+    .flatMap(name => flags?.get(name)?.split(',') ?? [])
+    .map(hostOfUrl)
+    .filter(host => isIPv4(host) && !/^(?:0|127)\./.test(host));
+  return addresses.length > 0 ? hosts.find(host => !addresses.includes(host)) : undefined;
+}
+
+/** Returns true if the settings on the node of a member have its current address. The member list need not. */
+export function hasOwnAddress(member: KnownMember): boolean {
+  const isAdvertised = member.node?.addresses.includes(hostOfUrl(ownPeerUrl(member))) === true;
+  return isAdvertised && findLostAddress(member) === undefined;
+}
+
+/** Returns true if the data directory on the node of a member lacks its database or its log. */
+export function lacksOwnData({ node }: KnownMember): boolean {
+  return node?.isComplete === true && node.flags.has('data-dir') && !node.flags.has('wal-dir') && !node.hasData;
 }

@@ -1,8 +1,7 @@
 /** What a member says about itself now, which is the strongest evidence. */
 import { bytesFromText } from '../base/bytes';
 import { presentItems } from '../base/collections';
-import type { EtcdscopeError } from '../base/errors';
-import { throwIfUnexpected } from '../base/errors';
+import { type EtcdscopeError, throwIfUnexpected } from '../base/errors';
 import { prefixRange } from '../base/keyRange';
 import type { CallOptions } from '../base/keyValue';
 import type { EtcdReader } from '../etcd/etcdReader';
@@ -10,8 +9,7 @@ import { settleAsFact } from '../health/fact';
 import type { HashFacts } from '../health/healthFacts';
 import { statusAlarms } from '../health/statusAlarms';
 import { withoutUrlCredentials } from '../kubernetes/hideCredentials';
-import type { Evidence } from './evidence';
-import { evidenceWithoutLine } from './evidence';
+import { type Evidence, evidenceWithoutLine } from './evidence';
 import type { ListedMember } from './internal/files/pastedOutput';
 
 export interface LiveAnswer {
@@ -20,7 +18,10 @@ export interface LiveAnswer {
   readonly clusterId: string;
   /** False also if it names a leader, but gets no answer to a linearizable read, as in a one-way partition. */
   readonly hasLeader: boolean;
+  readonly isLeader: boolean;
   readonly revision: bigint;
+  /** The last entry of Raft that it knows to be committed. */
+  readonly commitIndex: number;
   readonly version: string;
   readonly alarms: readonly string[];
   /** The members that an alarm CORRUPT names. */
@@ -92,7 +93,9 @@ export async function readLiveAnswer(
     id: memberId.toString(16),
     clusterId: clusterId.toString(16),
     hasLeader: status.leader !== 0n && !isCutOff,
+    isLeader: status.leader === memberId && !isCutOff,
     revision,
+    commitIndex: Number(status.raftIndex),
     version: status.version,
     alarms,
     corruptedIds: raised.filter(({ type }) => type === 'CORRUPT').map(alarm => alarm.memberId.toString(16)),

@@ -3,13 +3,16 @@
  * other.
  */
 import { groupBy } from '../base/collections';
-import type { ComparedMemberData, Divergence } from '../health/memberState';
-import { doesMajorityAgree, findDivergedMembers, isMajority } from '../health/memberState';
-import type { DiagnosedCluster } from './diagnosedCluster';
-import type { KnownMember } from './knownMember';
-import { initialClusterOf, peerUrlOf } from './knownMember';
-import type { LiveAnswer } from './liveAnswer';
-import { isEmptyMember } from './liveAnswer';
+import {
+  type ComparedMemberData,
+  type Divergence,
+  doesMajorityAgree,
+  findDivergedMembers,
+  isMajority,
+} from '../health/memberState';
+import { type DiagnosedCluster, isUnresponsive } from './diagnosedCluster';
+import { initialClusterOf, type KnownMember, peerUrlOf } from './knownMember';
+import { isEmptyMember, type LiveAnswer } from './liveAnswer';
 
 /** Returns true if a member serves an empty cluster of its own, beside other members. */
 export function servesEmptyCluster({ members }: DiagnosedCluster, member: KnownMember): boolean {
@@ -117,4 +120,39 @@ export function areHashesCompared(cluster: DiagnosedCluster, members: readonly K
     members.length === 1 ||
     (members.every(({ answer }) => answer?.hash) && listIncomparableMembers(cluster).length === 0)
   );
+}
+
+/** Returns the members with the newest files, if none serves and the files of several were compared. */
+export function listNewestMembers({ members }: DiagnosedCluster): readonly KnownMember[] {
+  const compared = members.filter(({ position }) => position?.comparison?.against === 'files');
+  const newest = compared[0]?.position?.comparison;
+  if (!newest) {
+    return [];
+  }
+  // If a database is corrupted, only the log shows how far its member has come.
+  const beyond = compared.filter(
+    ({ position }) => position?.revision === undefined && (position?.commitIndex ?? 0) > newest.commitIndex,
+  );
+  const equal = members.filter(({ position }) => position?.revision === newest.revision);
+  return beyond.length > 0 ? beyond : equal;
+}
+
+/** Returns whether the member list can be changed now; undefined if that is unknown. */
+export function hasQuorum(cluster: DiagnosedCluster): boolean | undefined {
+  const { quorum, main, members, voters = members } = cluster;
+  const list = findMemberList(cluster);
+  if (list) {
+    return list.hasLeader;
+  }
+  if (!main && quorum !== 'unknown') {
+    return quorum === 'kept';
+  }
+  // A member that has started without a quorum answers nothing, so the silence of all is the proof.
+  const isSilent = (member: KnownMember) =>
+    servesEmptyCluster(cluster, member) ||
+    member.node?.isRunning === false ||
+    isUnresponsive(member) ||
+    member.silence !== undefined;
+  const others = main ? members : voters;
+  return others.length > 1 && others.every(isSilent) ? false : undefined;
 }

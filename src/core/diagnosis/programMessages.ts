@@ -11,6 +11,7 @@ const programs = {
   systemd: 'systemd 252',
   docker: 'Docker 27',
   linux: 'Linux 6.1',
+  glibc: 'glibc 2.36',
   kubelet: 'kubernetes/kubernetes v1.34.3 and v1.23.17, pkg/kubelet',
   apiServer: 'kubernetes/apiserver v0.34.3 and v0.15.12, pkg',
   k3s: 'k3s-io/k3s c5b15879 (1.35) and 84ded911 (2023), pkg; RKE2 embeds it',
@@ -79,6 +80,16 @@ export const programMessages = {
 
   notExecutable: cause('systemd', 'libsystemd-core', /etcd[\w@.-]{0,60}\.service: Failed at step EXEC /),
 
+  otherArchitecture: cause(
+    'linux',
+    'fs/exec.c (ENOEXEC), as runc and bash print it',
+    /\betcd"?: (?:cannot execute binary file|[Ee]xec format error)/,
+  ),
+  missingLibrary: cause(
+    'glibc',
+    'elf/dl-version.c, elf/dl-catch.c',
+    /\betcd: (?:\S{1,200}: version `(GLIBC_[\d.]{1,10})' not found|error while loading shared libraries: ([\w.+-]{1,80}))/,
+  ),
   temporaryPort: cause(
     'k3s',
     'cluster/bootstrap.go',

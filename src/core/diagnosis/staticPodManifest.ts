@@ -1,6 +1,5 @@
 /** Reads a static Pod as the kubelet does. */
-import type { JsonValue } from '../kubernetes/json';
-import { childOf, fieldAt, listAt, numberAt, textAt } from '../kubernetes/json';
+import { childOf, fieldAt, type JsonValue, listAt, numberAt, textAt } from '../kubernetes/json';
 import { readYamlDocument } from '../kubernetes/yamlDocument';
 import type { Evidence } from './evidence';
 
@@ -61,4 +60,9 @@ export function listProbePorts({ pod }: StaticPod): readonly number[] {
     const named = listAt(container, 'ports').find(each => port !== undefined && textAt(each, 'name') === port);
     return typeof port === 'number' ? port : (numberAt(named, 'containerPort') ?? []);
   });
+}
+
+/** Returns the memory limit of the first container as it is written, such as `512Mi`. */
+export function findMemoryLimit({ pod }: StaticPod): string | undefined {
+  return textAt(listAt(pod, 'spec', 'containers')[0], 'resources', 'limits', 'memory');
 }

@@ -7,9 +7,10 @@ import type { HashFacts } from './healthFacts';
 
 /**
  * What shows that a member has different data than the others: its `hash`, its `revision` for the same writes, the
- * `alarm` CORRUPT, or a separate `history`, as after a restore of this member alone.
+ * `alarm` CORRUPT, a separate `history`, as after a restore of this member alone, or `files` with writes that the
+ * others lack.
  */
-export type Divergence = 'hash' | 'revision' | 'alarm' | 'history';
+export type Divergence = 'hash' | 'revision' | 'alarm' | 'history' | 'files';
 
 export type MemberState =
   /** It votes, serves linearizable reads, and nothing shows that its data differs. */

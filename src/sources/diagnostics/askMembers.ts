@@ -17,6 +17,7 @@ import { readPemFile } from '../readPemFile';
 import { readOnHost } from '../tunnels/nodeFinder';
 import { tunnelsOf } from '../tunnels/openRemote';
 import { type AnsweringMember, compareMembers } from './compareMembers';
+import { readPositions } from './readPositions';
 
 /** What the user has given to sign in with. The files are on this machine. */
 export interface Login extends Pick<ConnectionConfiguration, 'tls' | 'username'> {
@@ -37,6 +38,7 @@ export interface MemberRoute {
 
 interface AskOptions extends ProbeOptions {
   readonly login?: Login | undefined;
+  readonly skipsHashes?: boolean | undefined;
 }
 
 type InquiryFile = DiagnosticFile & { readonly kind: 'inquiry' };
@@ -46,18 +48,28 @@ const timeouts = { connect: 4000, call: 4000, range: 4000 };
 const maxFurtherMembers = 8;
 
 /**
- * Asks the given members, then the others that the nodes among them know, each through such a node.
+ * Asks the given members, then the others that the nodes among them know, each through such a node. Of those that do
+ * not serve, it reads the files instead.
  * @throws EtcdscopeError `cancelled`.
  */
-export async function askMembers(routes: readonly MemberRoute[], options: AskOptions): Promise<readonly InquiryFile[]> {
+export async function askMembers(
+  routes: readonly MemberRoute[],
+  options: AskOptions,
+): Promise<readonly DiagnosticFile[]> {
   const session: Session = { closers: [], answering: [] };
   try {
     const files = await askEach(routes, session, options);
-    const compared = await compareMembers(session.answering, options.signal);
-    return files.map(file => {
+    const nodes = routes.flatMap(({ name, profile }) => {
+      const answer = files.find(file => file.name === name)?.inquiry.answer;
+      return profile ? [{ folder: name.slice(0, name.lastIndexOf('/')), profile, answer }] : [];
+    });
+    const positions = await readPositions(nodes, session.answering, options);
+    const compared = await compareMembers(options.skipsHashes ? [] : session.answering, options.signal);
+    const inquiries = files.map(file => {
       const answer = file.inquiry.answer && compared.get(file.inquiry.answer);
       return answer ? { ...file, inquiry: { ...file.inquiry, answer } } : file;
     });
+    return [...inquiries, ...positions];
   } finally {
     for (const closer of session.closers.toReversed()) {
       closer.close();

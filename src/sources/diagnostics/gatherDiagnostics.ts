@@ -27,6 +27,8 @@ export interface DiagnosticsSources {
   readonly pods?: Scope | undefined;
   /** Client URLs that this machine can dial. */
   readonly endpoints?: readonly string[];
+  /** True if the caller compares the members itself. For a hash, a member reads its whole database. */
+  readonly skipsHashes?: boolean;
 }
 
 /** Returns what can be fetched for a connection, without its stored secrets. */
@@ -52,7 +54,7 @@ export function sourcesOfConnection({
  * @throws EtcdscopeError `file.unreadable` if one of `paths` does not exist; `cancelled`.
  */
 export async function* gatherDiagnostics(
-  { paths = [], texts = [], hosts = [], isOnNode, login, pods, endpoints = [] }: DiagnosticsSources,
+  { paths = [], texts = [], hosts = [], isOnNode, login, pods, endpoints = [], skipsHashes }: DiagnosticsSources,
   { programs = {}, ...options }: LocalOptions & { readonly programs?: ProgramTools },
 ): AsyncGenerator<DiagnosticFile, void> {
   const { signal } = options;
@@ -93,7 +95,7 @@ export async function* gatherDiagnostics(
   // The members are asked last, so that no line of a log is newer than their answers.
   const answers = await Promise.all([
     endpointDiagnostics(endpoints, signal),
-    askMembers(routes, { programs, signal, login }),
+    askMembers(routes, { programs, signal, login, skipsHashes }),
   ]);
   yield* answers.flat();
 }

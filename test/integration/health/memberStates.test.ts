@@ -135,7 +135,7 @@ describe('the state of a member', function () {
         assert.match(text, /^1 [^✓▲✕]*▲ member3 is defragmenting; one more failure loses quorum/);
         assert.match(text, /Wait for it/);
       }
-      assert.equal(file?.inquiry.isDefragmenting, true);
+      assert.equal(file?.kind === 'inquiry' && file.inquiry.isDefragmenting, true);
     }).finally(() => proxy.close());
   });
 

@@ -3,7 +3,7 @@
 import { decideMemberState, type MemberObservation, type MemberState } from '../../health/memberState';
 import { type DiagnosedCluster, isUnresponsive } from '../diagnosedCluster';
 import { type CauseId, type Finding, findingHasObstacle, lossesOfData } from '../finding';
-import type { KnownMember } from '../knownMember';
+import { type KnownMember, lacksOwnData } from '../knownMember';
 import {
   findDifferentData,
   findMemberList,
@@ -84,11 +84,18 @@ function findFaultInData(
   causes: readonly Finding[],
   member: KnownMember,
 ): MemberObservation['data'] {
-  const { answer, node } = member;
+  const { answer, position } = member;
+  if (hasCause(causes, member, ['ahead-of-majority', 'histories-diverged'])) {
+    return 'files';
+  }
+  if (hasCause(causes, member, ['data-of-other-member'])) {
+    return 'unusable';
+  }
   if (servesEmptyCluster(cluster, member)) {
     return 'emptyCluster';
   }
-  if (hasCause(causes, member, ['restored-alone']) || (answer && hasCause(causes, member, ['cluster-id-mismatch']))) {
+  const isProven = answer !== undefined || (cluster.main && position?.clusterId);
+  if (hasCause(causes, member, ['restored-alone']) || (isProven && hasCause(causes, member, ['cluster-id-mismatch']))) {
     return 'history';
   }
   if (answer) {
@@ -99,8 +106,7 @@ function findFaultInData(
     return 'hash';
   }
   // An etcd that waits to join has only an empty database. With wrong settings, the data can be elsewhere.
-  const lacksLog = node?.isComplete && node.flags.has('data-dir') && !node.flags.has('wal-dir') && !node.hasData;
-  return hasCause(causes, member, lossesOfData) || (lacksLog && !findingHasObstacle(causes, member))
+  return hasCause(causes, member, lossesOfData) || (lacksOwnData(member) && !findingHasObstacle(causes, member))
     ? 'unusable'
     : undefined;
 }

@@ -20,7 +20,8 @@ export function findMembers(files: readonly ReadFile[], main: LiveAnswer | undef
   for (const { run, name } of runs.filter(each => each.name !== undefined)) {
     roll.addRun(roll.onNode(run.file) ?? roll.named(name ?? ''), run);
   }
-  const rest = files.filter(file => !file.inquiry && !file.silence && !file.emptyNode && !roll.addNamedFile(file));
+  const isAboutMachine = (file: ReadFile) => file.inquiry ?? file.position ?? file.silence ?? file.emptyNode;
+  const rest = files.filter(file => !isAboutMachine(file) && !roll.addNamedFile(file));
   for (const row of files.flatMap(({ output }) => output?.members ?? [])) {
     roll.addRow(row);
   }
@@ -146,15 +147,29 @@ class Roll {
         this.asked.set(name, member);
       }
     }
+    for (const { name, position } of files) {
+      const member = position && this.onNode(name);
+      if (member) {
+        member.position = position;
+        if (position.memberId) {
+          member.ids.add(position.memberId);
+        }
+      }
+    }
     this.addCurrentList(main);
   }
 
   addCurrentList(main: LiveAnswer | undefined): void {
-    for (const row of main?.members ?? []) {
-      this.addRow(
-        row,
-        this.withId(row.id) ?? this.members.find(member => member.node && ownPeerUrl(member) === row.peerUrl),
-      );
+    const rows = main?.members ?? [];
+    const findOwnRow = (member: KnownMember) => member.node && rows.find(row => row.peerUrl === ownPeerUrl(member));
+    // A node with a copy of a different data directory has the ID of that member, and its own row.
+    for (const member of this.members.filter(findOwnRow)) {
+      for (const { id } of rows.filter(row => row.peerUrl !== ownPeerUrl(member))) {
+        member.ids.delete(id);
+      }
+    }
+    for (const row of rows) {
+      this.addRow(row, this.withId(row.id) ?? this.members.find(member => findOwnRow(member) === row));
     }
   }
 

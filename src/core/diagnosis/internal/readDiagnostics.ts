@@ -10,6 +10,7 @@ import type { DiagnosticFile, UnreadDiagnosticReason } from '../diagnosticFile';
 import { type Evidence, evidenceWithoutLine } from '../evidence';
 import type { Inquiry } from '../liveAnswer';
 import type { DataDirectory } from '../memberDirectory';
+import type { MemberPosition } from '../memberPosition';
 import type { MemberRun } from '../memberRun';
 import type { PortAnswer } from '../probePort';
 import { readSettings, type SettingsFile } from '../settingsFile';
@@ -46,6 +47,7 @@ export interface ReadFile {
   readonly port?: PortAnswer;
   readonly node?: NodeProfile;
   readonly emptyNode?: NodeProfile;
+  readonly position?: MemberPosition;
   readonly inquiry?: Inquiry;
   readonly silence?: Evidence;
 }
@@ -137,6 +139,8 @@ async function readFile(
       return [{ ...empty, node: file.profile }];
     case 'emptyNode':
       return [{ ...empty, emptyNode: file.profile }];
+    case 'position':
+      return [{ ...empty, position: file.position }];
     case 'inquiry':
       return [{ ...empty, inquiry: file.inquiry }];
     case 'silentHost':

@@ -5,10 +5,18 @@ import type { Evidence } from '../evidence';
 import type { MemberRun } from '../memberRun';
 import { generalize, type LoggedError } from './logs/loggedErrors';
 
+/**
+ * What etcd logs if a caller only reads its certificate, or checks that its port is open. A health check and a
+ * diagnosis do both.
+ */
+const probeTrace =
+  /^rejected connection.*(?:didn't provide a certificate|\bEOF\b|connection reset by peer|broken pipe)/;
+
 /** Returns the last line of a process, whatever it says. */
 export function findLastLine({ files }: DiagnosedCluster, run: MemberRun | undefined): Evidence | undefined {
   const { errors = [] } = files.find(({ runs, name }) => name === run?.file && runs.length > 0) ?? {};
-  return errors.findLast(({ kind, origin }) => kind === 'last' && origin === run?.origin)?.line;
+  const line = errors.findLast(({ kind, origin }) => kind === 'last' && origin === run?.origin)?.line;
+  return line && probeTrace.test(line.text) ? undefined : line;
 }
 
 /**
@@ -17,7 +25,11 @@ export function findLastLine({ files }: DiagnosedCluster, run: MemberRun | undef
  */
 export function listUnquotedErrors(cluster: DiagnosedCluster, quoted: readonly Evidence[]): readonly LoggedError[] {
   const hasOwnLog = cluster.members.some(({ runs }) => runs.length > 0);
-  const logged = cluster.files.flatMap(({ errors = [] }) => errors.toReversed());
+  // Somebody who has pasted nothing else has a client with this error, and has not run a probe.
+  const isAllThereIs = quoted.length === 0 && cluster.files.every(({ node, inquiry }) => !node && !inquiry);
+  const logged = cluster.files
+    .flatMap(({ errors = [] }) => errors.toReversed())
+    .filter(({ line }) => isAllThereIs || !probeTrace.test(line.text));
   const lastLines = logged.filter(error => error.kind === 'last' && isOfStoppedMember(cluster, error));
   const errors = logged
     .filter(({ kind }) => kind === 'error' || (kind === 'stray' && !hasOwnLog))

@@ -5,19 +5,19 @@ import { currentRun } from '../../diagnosedCluster';
 import { type Evidence, hour } from '../../evidence';
 import { certain, isExplained, likely, type Rule } from '../../finding';
 import { findUnusedDatabases } from '../../findingDetails';
-import { type KnownMember, memberFlag } from '../../knownMember';
+import { type KnownMember, memberFlag, restoreOf } from '../../knownMember';
 import { isEmptyMember, type LiveAnswer } from '../../liveAnswer';
 import { findExitLine, findLastSignal } from '../../memberRun';
 import { isSplitOff } from '../../membership';
 import { maxShareWithRoom } from './loadRules';
-import { restoreOf } from './membershipRules';
 
 /** A member that has founded a cluster, although there was data before. */
-export const startedEmpty: Rule = ({ members, main }) =>
+export const startedEmpty: Rule = ({ members, main }, earlier) =>
   members.flatMap(member => {
     const { answer, node } = member;
     // A member that joins is empty until the leader has sent it the data.
-    if (!answer?.hasLeader || (answer.members.length !== 1 && main && !isEmptyMember(main))) {
+    const isJoining = answer?.members.length !== 1 && main && !isEmptyMember(main);
+    if (!answer?.hasLeader || isJoining || (node?.unmountedVolume && isExplained(earlier, member))) {
       return [];
     }
     if (isOutsider(main, member) && isEmptyMember(answer)) {

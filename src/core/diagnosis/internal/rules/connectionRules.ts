@@ -3,7 +3,7 @@
 import { isIP } from 'node:net';
 import { presentItems } from '../../../base/collections';
 import { addressOf, hostOfUrl } from '../../../nodes/urlParts';
-import { type FoundCertificate, isSignedBy } from '../../certificateFile';
+import { type FoundCertificate, isSignedBy, permitsCalls } from '../../certificateFile';
 import { currentRun, type DiagnosedCluster, type Failure, isRecent } from '../../diagnosedCluster';
 import { type Evidence, isAfter, second } from '../../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../../finding';
@@ -217,15 +217,13 @@ export const certificates: Rule = (cluster, earlier) => {
   const time = Math.min(...[...expired.map(({ certificate }) => certificate.validTo), ...logged].map(Date.parse));
   const early = handshakesOf(cluster, 'notYetValid');
   const skewed = early.flatMap(({ reporter }) => reporter ?? []);
-  const clientAuth = '1.3.6.1.5.5.7.3.2';
   const misused = handshakesOf(cluster, 'wrongUsage');
   // A folder of Kubernetes also has the certificates of other servers, such as apiserver.crt.
   const onlyForServers = all.filter(
-    ({ role, evidence, certificate: { keyUsage } }) =>
+    ({ role, evidence, certificate }) =>
       ((role === 'client' && (misused.length > 0 || evidence.file.split('/').at(-1)?.includes('client'))) ||
         (role === 'peer' && members.length > 1)) &&
-      keyUsage &&
-      !keyUsage.includes(clientAuth),
+      !permitsCalls(certificate),
   );
   const hasCause = (member: KnownMember | undefined, cause: CauseId) =>
     earlier.some(({ id, members: own }) => id === cause && own.includes(member as KnownMember));

@@ -5,7 +5,7 @@ import { currentRun, type DiagnosedCluster, isCalledBy, isRecent, memberWithId }
 import { isAfter, second } from '../../evidence';
 import { certain, type Finding, isExplained, likely, type Rule } from '../../finding';
 import { defaultPeerUrl } from '../../findingDetails';
-import { absenceOf, type KnownMember, memberFlag, ownPeerUrl } from '../../knownMember';
+import { absenceOf, type KnownMember, memberFlag, ownPeerUrl, restoreOf } from '../../knownMember';
 import {
   findExitLine,
   findLastSignal,
@@ -14,15 +14,6 @@ import {
   type MemberRun,
   signalsOf,
 } from '../../memberRun';
-
-/** Returns the line that shows that the data of a member is from a restore, if that has given it its current ID. */
-export function restoreOf(member: KnownMember) {
-  const { id, clusterId } = member.runs.findLast(run => run.id !== undefined) ?? {};
-  return member.runs
-    .filter(run => run.id === id && run.clusterId === clusterId)
-    .flatMap(run => findLastSignal(run, 'restored') ?? [])
-    .at(-1);
-}
 
 /**
  * Returns the peer URL of a member in the member list, with the line that has it. Its own list comes first: a restore

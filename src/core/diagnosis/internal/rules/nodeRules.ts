@@ -1,16 +1,17 @@
 /** Causes in the files of a node, and in what starts its etcd. */
 
 import { isIPv4 } from 'node:net';
+import { presentItems } from '../../../base/collections';
 import { textAt } from '../../../kubernetes/json';
 import { manifestsFolder } from '../../../nodes/kubeadmLayout';
 import type { NodeCertificate } from '../../../nodes/nodeProfile';
-import { hostOfUrl } from '../../../nodes/urlParts';
 import { currentRun } from '../../diagnosedCluster';
 import { type Evidence, evidenceWithoutLine, second } from '../../evidence';
 import { type CauseId, certain, isExplained, likely, type Rule, type SymptomId } from '../../finding';
-import { absenceOf, factOnNode, type KnownMember } from '../../knownMember';
-import { isEmptyMember } from '../../liveAnswer';
+import { absenceOf, factOnNode, findLostAddress, type KnownMember } from '../../knownMember';
+import { isEmptyMember, type LiveAnswer } from '../../liveAnswer';
 import { findExitLine, findLastSignal, listUnresolvedFaults } from '../../memberRun';
+import { findMembershipListing, isRelated, isSplitOff } from '../../membership';
 import { isLiteralSetting } from '../../settingsFile';
 import { folderOf } from '../bundleLayouts';
 import type { ReadFile } from '../readDiagnostics';
@@ -103,9 +104,40 @@ export const missingManifest: Rule = ({ members }) =>
     return [certain('manifest-missing', [member], [absenceOf(member), listing], { subject: launcher.path })];
   });
 
+/** Returns true if a member serves the data of its cluster, and not an empty one that it has founded. */
+function servesData({ answer }: KnownMember, main: LiveAnswer | undefined): boolean {
+  return answer?.hasLeader === true && !isEmptyMember(answer) && !(main && isSplitOff(answer, main));
+}
+
+function quoteVolume(member: KnownMember): Evidence | undefined {
+  const point = member.node?.unmountedVolume;
+  return point ? factOnNode(member, point, 'in /etc/fstab or a mount unit, not in /proc/mounts') : undefined;
+}
+
+export const unmountedVolume: Rule = ({ members, main }) =>
+  members
+    .filter(member => member.node?.unmountedVolume && !servesData(member, main))
+    .map(member =>
+      certain('volume-not-mounted', [member], [quoteVolume(member)], { subject: member.node?.unmountedVolume }),
+    );
+
+/** The flag is the remedy if the other members are gone, but their nodes are still set up for the cluster. */
+export const forcedByFlag: Rule = cluster => {
+  const isLeftOut = (member: KnownMember) =>
+    member.node && findMembershipListing(cluster, member) === 'unlisted' && isRelated(cluster, member);
+  return cluster.members
+    .filter(member => member.answer?.members.length === 1 && findForceFlag(member) && cluster.members.some(isLeftOut))
+    .map(member => certain('forced-new-cluster', [member], [findForceFlag(member), member.answer?.evidence]));
+};
+
 export const stoppedService: Rule = ({ members }, earlier) =>
   members.flatMap(member => {
-    const { launcher, isRunning } = member.node ?? {};
+    const { launcher, isRunning, stoppedRuntime } = member.node ?? {};
+    // Without its runtime, the kubelet fails too, but only as a consequence.
+    if (isRunning === false && launcher?.service === 'kubelet' && stoppedRuntime && !isExplained(earlier, member)) {
+      const state = factOnNode(member, '', `${stoppedRuntime}.service: not active`);
+      return [certain('service-stopped', [member], [absenceOf(member), state], { subject: stoppedRuntime })];
+    }
     // A unit of etcd that fails says nothing new. A kubelet that fails starts no etcd.
     const stopped = launcher?.service === 'kubelet' ? ['inactive', 'failed', 'activating'] : ['inactive'];
     if (isRunning !== false || !stopped.includes(launcher?.state ?? '') || isExplained(earlier, member)) {
@@ -117,12 +149,9 @@ export const stoppedService: Rule = ({ members }, earlier) =>
 
 export const lostAddress: Rule = ({ members }) =>
   members.flatMap(member => {
-    const { flags, addresses = [] } = member.node ?? {};
-    const hosts = ['listen-peer-urls', 'listen-client-urls']
-      .flatMap(name => flags?.get(name)?.split(',') ?? [])
-      .map(hostOfUrl);
-    const lost = hosts.find(host => isIPv4(host) && !/^(?:0|127)\./.test(host) && !addresses.includes(host));
-    if (lost === undefined || addresses.length === 0) {
+    const { addresses = [] } = member.node ?? {};
+    const lost = findLostAddress(member);
+    if (lost === undefined) {
       return [];
     }
     const setting = member.files
@@ -171,31 +200,29 @@ const logFileBytes = 64_000_000;
 
 /** What is wrong with a member that can still work. */
 export const nodeWarnings: Rule<SymptomId> = ({ members, main }, causes) =>
-  members
-    .filter(member => !isExplained(causes, member))
-    .flatMap(member => {
-      const { answer, node, silence } = member;
-      const warn = (id: SymptomId, ...lines: readonly (Evidence | false | undefined)[]) =>
-        lines.some(Boolean)
-          ? [
-              certain(
-                id,
-                [member],
-                lines.map(line => line || undefined),
-              ),
-            ]
-          : [];
-      const isFull = node?.freeBytes !== undefined && node.freeBytes < 2 * logFileBytes;
-      return [
-        ...warn('host-silent', !answer && silence),
-        ...warn('other-cluster', answer && main && answer.clusterId !== main.clusterId && answer.evidence),
-        ...warn('empty', answer && isEmptyMember(answer) && answer.evidence),
-        ...warn('force-flag-set', findForceFlag(member)),
-        ...warn('disk-nearly-full', isFull && factOnNode(member, node.dataDirectory, `${node.freeBytes} bytes free`)),
-        ...warn('manifest-copy', ...findManifestCopies(member).map(({ name }) => evidenceWithoutLine(name))),
-        ...warn('flags-not-applied', ...findUnappliedFlags(member)),
-      ];
-    });
+  members.flatMap(member => {
+    const { answer, node, silence } = member;
+    const warn = (id: SymptomId, ...lines: readonly (Evidence | false | undefined)[]) => {
+      const found = presentItems(lines);
+      return found.length > 0 ? [certain(id, [member], found)] : [];
+    };
+    const copies = warn('manifest-copy', ...findManifestCopies(member).map(({ name }) => evidenceWithoutLine(name)));
+    // A copy also works against the repair of a different fault.
+    if (isExplained(causes, member)) {
+      return causes.some(({ id, members: own }) => id.startsWith('manifest') && own.includes(member)) ? [] : copies;
+    }
+    const isFull = node?.freeBytes !== undefined && node.freeBytes < 2 * logFileBytes;
+    return [
+      ...warn('host-silent', !answer && silence),
+      ...warn('other-cluster', answer && main && answer.clusterId !== main.clusterId && answer.evidence),
+      ...warn('volume-unused', quoteVolume(member)),
+      ...warn('empty', answer && isEmptyMember(answer) && answer.evidence),
+      ...warn('force-flag-set', findForceFlag(member)),
+      ...warn('disk-nearly-full', isFull && factOnNode(member, node.dataDirectory, `${node.freeBytes} bytes free`)),
+      ...copies,
+      ...warn('flags-not-applied', ...findUnappliedFlags(member)),
+    ];
+  });
 
 /** The files decide about the next start. A log only shows the last one. */
 function findForceFlag(member: KnownMember): Evidence | undefined {

@@ -22,6 +22,7 @@ import { isExcerpt, slowMembers } from './loadRules';
 import { listedUrlOf } from './membershipRules';
 import { nodeWarnings } from './nodeRules';
 import { isProvenHealthy } from './overruling';
+import { writesLeftBehind } from './positionRules';
 import { findLastError, findProgramSymptoms, findWorstLines } from './programRules';
 import { isRetired } from './startRules';
 
@@ -55,7 +56,7 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
       ofEtcd.length === 0 ||
       (id !== 'client-failed' && !members.some(({ node }) => node)),
   );
-  const found = [...ofEtcd, ...ofPrograms, ...nodeWarnings(cluster, causes)];
+  const found = [...ofEtcd, ...ofPrograms, ...writesLeftBehind(cluster, causes), ...nodeWarnings(cluster, causes)];
   const isShownHealthy = cluster.main !== undefined || (cluster.quorum === 'kept' && !isExcerpt(members));
   const worst = found.length + causes.length > 0 || isShownHealthy ? [] : findWorstLines(cluster);
   return worst.length > 0 ? [certain('unrecognized', [], worst)] : found;

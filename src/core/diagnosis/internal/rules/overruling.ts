@@ -4,6 +4,7 @@
  */
 
 import type { NodeProfile } from '../../../nodes/nodeProfile';
+import { permitsCalls } from '../../certificateFile';
 import type { DiagnosedCluster } from '../../diagnosedCluster';
 import type { CauseId, Finding } from '../../finding';
 import type { KnownMember } from '../../knownMember';
@@ -66,9 +67,16 @@ function isAboutFormerData({ id, members, evidence }: Finding): boolean {
   return damages.includes(id) && loggedAt > 0 && members.length > 0 && members.every(isReplaced);
 }
 
+/** Returns true if a log says that a peer certificate cannot be used for calls, but the one on its node can. */
+function isAboutFormerUsage({ id, members, subject }: Finding): boolean {
+  const canCall = ({ node }: KnownMember) =>
+    node?.certificates.some(({ role, certificate }) => role === 'peer' && permitsCalls(certificate));
+  return id === 'cert-usage' && subject === 'peer' && members.length > 0 && members.every(canCall);
+}
+
 /** Returns a cause from logs without the members for which it is disproved; undefined if nothing remains of it. */
 export function checkAgainstAnswers(cluster: DiagnosedCluster, finding: Finding): Finding | undefined {
-  if (isAboutFormerData(finding)) {
+  if (isAboutFormerData(finding) || isAboutFormerUsage(finding)) {
     return undefined;
   }
   const { main, members: all, voters = [] } = cluster;

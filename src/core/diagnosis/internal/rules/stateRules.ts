@@ -4,6 +4,7 @@ import { evidenceWithoutLine } from '../../evidence';
 import { certain, isExplained, type Rule } from '../../finding';
 import { compareAuthorities } from '../../findingDetails';
 import { factOnNode } from '../../knownMember';
+import { hasUnsharedWrites } from '../../memberPosition';
 import {
   areHashesCompared,
   findDifferentData,
@@ -35,6 +36,10 @@ export const unlistedNode: Rule = (cluster, earlier) =>
 export const differentData: Rule = cluster => {
   const { members } = cluster;
   const diverged = [...findDifferentData(cluster)].filter(([, by]) => by !== 'history').map(([member]) => member);
+  // Their files have shown more than a hash can.
+  if (diverged.length > 0 && diverged.every(({ position }) => hasUnsharedWrites(position))) {
+    return [];
+  }
   const alarmed = members.flatMap(({ answer }) => (answer?.alarms.includes('CORRUPT') ? answer.evidence : []));
   if (diverged.length > 0) {
     const others = members.filter(member => !diverged.includes(member));
