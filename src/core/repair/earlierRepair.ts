@@ -1,8 +1,7 @@
 /** What the journals on the nodes say about an earlier repair. */
 import { nodeFolder } from '../nodes/nodePaths';
 import { writeStepCommands } from '../nodes/nodeScript';
-import type { RepairPlan } from './repairPlan';
-import { planParts } from './repairPlan';
+import { planParts, type RepairPlan } from './repairPlan';
 
 export const repairJournalFile = `${nodeFolder}/journal`;
 
@@ -19,6 +18,8 @@ export interface EarlierRepair {
   readonly state: 'reversible' | 'final' | 'verification' | 'undo' | 'finished' | 'undone';
   readonly reversibleStepsDone: number;
   readonly finalStepsDone: number;
+  /** The highest revision that a member had when a restore stopped it; 0 if none was stopped. */
+  readonly stoppedRevision: number;
   /**
    * For each host in the plan, the host under which it is reached now. A node runs only the steps that its own journal
    * has.

@@ -4,8 +4,7 @@
  * A machine that was named for a repair. Nothing here changes it.
  */
 import { X509Certificate } from 'node:crypto';
-import type { Diagnosis } from '../diagnosis/diagnose';
-import { listProfiles } from '../diagnosis/diagnose';
+import { type Diagnosis, listProfiles } from '../diagnosis/diagnose';
 import type { KnownMember } from '../diagnosis/knownMember';
 import { assumeSetup, distributionOf, distributions, identifySystem } from '../nodes/distributions';
 import {
@@ -15,11 +14,9 @@ import {
   kubeadmPkiFolder,
 } from '../nodes/kubeadmLayout';
 import { nodeLockFile } from '../nodes/nodePaths';
-import type { NodeProfile } from '../nodes/nodeProfile';
-import { localClient } from '../nodes/nodeProfile';
+import { localClient, type NodeProfile } from '../nodes/nodeProfile';
 import { writeScript } from '../nodes/nodeScript';
-import type { NodeSetup } from '../nodes/nodeSetup';
-import { setupPlaceholders } from '../nodes/nodeSetup';
+import { type NodeSetup, setupPlaceholders } from '../nodes/nodeSetup';
 import type { NodeShell, ScriptResult } from '../nodes/nodeShell';
 import { isPlainValue, stoppedApiServer } from './observedCluster';
 import type { Doubt } from './repairRefusal';
@@ -102,6 +99,10 @@ function chooseClient(profile: NodeProfile): NodeSetup['client'] {
 }
 
 function findDoubtAboutNode(node: NodeSetup, profile: NodeProfile, member: KnownMember | undefined): Doubt | undefined {
+  // Without these, the probe would report a lock or a wrong owner.
+  if (profile.missingTools.length > 0) {
+    return { reason: 'missingTool', subject: profile.missingTools.join(', ') };
+  }
   if (profile.isLocked) {
     return { reason: 'locked', subject: nodeLockFile };
   }

@@ -2,12 +2,10 @@
  * Decides the next safe action for an observed cluster, and predicts its effect. A plan is these two in a loop. Nothing
  * here changes a node.
  */
-import type { MemberState } from '../health/memberState';
-import { areMembersHealthy, doesMajorityAgree, isMajority } from '../health/memberState';
+import { findBrokenRule } from '../diagnosis/safetyRules';
+import { areMembersHealthy, doesMajorityAgree, isMajority, type MemberState } from '../health/memberState';
 import { requiredFreeBytes } from '../nodes/scriptGuards';
-import type { EarlierRepair } from './earlierRepair';
-import { isRepairUnfinished } from './earlierRepair';
-import type { ObservedCluster, ObservedMember } from './observedCluster';
+import { type EarlierRepair, isRepairUnfinished } from './earlierRepair';
 import {
   findNamedMembers,
   hasState,
@@ -16,10 +14,11 @@ import {
   isSamePeer,
   labelPeer,
   listHosts,
+  type ObservedCluster,
+  type ObservedMember,
 } from './observedCluster';
 import type { KeptState, RepairKind } from './repairPlan';
-import type { RepairRefusal } from './repairRefusal';
-import { refuseRepair } from './repairRefusal';
+import { type RepairRefusal, refuseRepair } from './repairRefusal';
 
 /**
  * What only a person can decide. Words name members as `findNamedMembers` reads them; one that names none is ignored.
@@ -99,6 +98,58 @@ export function isObservedHealthy({ members, alarms }: ObservedCluster): boolean
 }
 
 export function decideNextStep(cluster: ObservedCluster, decisions: RepairDecisions): NextStep {
+  const next = chooseNextStep(cluster, decisions);
+  // The guards of an interrupted repair decide whether it can continue: it has stopped members on purpose.
+  return isAction(next) && !next.continues ? (checkSafetyRules(cluster, next, decisions) ?? next) : next;
+}
+
+function checkSafetyRules(
+  cluster: ObservedCluster,
+  { kind, targets }: RepairAction,
+  { replace, backup }: RepairDecisions,
+): RepairRefusal | undefined {
+  const chosen = findNamedMembers(cluster, replace);
+  const hasMajority = haveQuorum(
+    cluster,
+    cluster.members.filter(member => hasState(member, 'serving')),
+  );
+  const broken = findBrokenRule(
+    {
+      // With a backup, the person has decided on the restore.
+      restoresAll: kind === 'survivors',
+      changesMembers: kind === 'replace' || kind === 'remove',
+      discarded: ['replace', 'survivors', 'restore'].includes(kind) ? targets : [],
+    },
+    {
+      hasQuorum: hasMajority,
+      hasSoundMajority: hasMajority,
+      holdsUnsharedWrites: member => isAheadByFiles(member) && !chosen.includes(member) && !backup,
+      lacksVolume: ({ node }) => node?.unmountedVolume !== undefined,
+    },
+  );
+  switch (broken?.rule) {
+    case undefined:
+      return undefined;
+    case 'notMounted':
+      return refuseUnmounted(broken.members);
+    case 'unsharedWrites':
+      return refuseFor('unsharedWrites', broken.members);
+    default:
+      return refuseRepair('byHand');
+  }
+}
+
+function isAheadByFiles({ state }: ObservedMember): boolean {
+  return state.kind === 'diverged' && state.by === 'files';
+}
+
+/** Returns undefined if all have their volumes. */
+function refuseUnmounted(members: readonly ObservedMember[]): RepairRefusal | undefined {
+  const member = members.find(({ node }) => node?.unmountedVolume);
+  return member && { ...refuseRepair('notMounted', ...listHosts([member])), subject: member.node?.unmountedVolume };
+}
+
+function chooseNextStep(cluster: ObservedCluster, decisions: RepairDecisions): NextStep {
   const { members, gap, doubt, earlier } = cluster;
   if (gap) {
     return gap;
@@ -217,11 +268,18 @@ function decideBesideQuorum(
   const diverged = members.filter(member => hasState(member, 'diverged'));
   // A compaction or a removal could destroy what shows which side is right, so this decision comes first.
   const undecided = diverged.filter(member => !isChosen(member));
+  const forced = serving.filter(({ node }) => node?.hasForceFlag);
+  if (forced.length > 0 && members.some(({ listing }) => listing === 'unlisted')) {
+    return refuseRepair('forceFlag', ...listHosts(forced));
+  }
+  if (undecided.some(isAheadByFiles)) {
+    return refuseFor('unsharedWrites', undecided.filter(isAheadByFiles));
+  }
   if (undecided.length > 0) {
     const isClear = areOutvoted(cluster) && undecided.every(({ listing }) => listing !== 'unlisted');
     return refuseFor(isClear ? 'decideReplacement' : 'competing', undecided);
   }
-  const unfit = members.filter(member => isChosen(member) && hasState(member, 'stopped', 'silent', 'cutOff', 'busy'));
+  const unfit = members.filter(member => isChosen(member) && hasState(member, 'busy', 'notAsked') && isOnNode(member));
   if (unfit.length > 0) {
     return refuseFor('notReplaceable', unfit);
   }
@@ -237,7 +295,9 @@ function decideBesideQuorum(
     return targets.length > 0 ? { kind: 'space', targets, gone: [] } : refuseFor('needsHost', serving);
   }
   const broken = members.filter(
-    member => hasState(member, 'withoutData') || (isChosen(member) && hasState(member, 'diverged', 'removed')),
+    member =>
+      hasState(member, 'withoutData') ||
+      (isChosen(member) && hasState(member, 'diverged', 'removed', 'stopped', 'silent', 'cutOff')),
   );
   const others = listed.filter(member => !broken.includes(member));
   // etcd adds a member only while all others are connected, and permits one learner.
@@ -278,7 +338,13 @@ function checkTargets(targets: readonly ObservedMember[]): RepairRefusal | undef
     return refuseFor('needsHost', unnamed);
   }
   const hindered = targets.filter(({ node }) => node?.hasObstacle);
-  return hindered.length > 0 ? refuseFor('obstacle', hindered) : undefined;
+  if (hindered.length > 0) {
+    return refuseUnmounted(hindered) ?? refuseFor('obstacle', hindered);
+  }
+  const copied = targets.find(({ node }) => node?.manifestCopies?.length);
+  return (
+    copied && { ...refuseRepair('manifestCopy', ...listHosts([copied])), subject: copied.node?.manifestCopies?.[0] }
+  );
 }
 
 /**
@@ -314,7 +380,7 @@ function decideWithoutQuorum(cluster: ObservedCluster, gone: readonly ObservedMe
   const remaining = cluster.members.filter(member => !gone.includes(member));
   const diverged = remaining.filter(member => hasState(member, 'diverged'));
   if (diverged.length > 0) {
-    return refuseFor('competing', diverged);
+    return refuseFor(diverged.every(isAheadByFiles) ? 'unsharedWrites' : 'competing', diverged);
   }
   const intact = remaining.filter(hasIntactData);
   if (haveQuorum(cluster, intact)) {
@@ -406,22 +472,26 @@ function predictRenewal(cluster: ObservedCluster): ObservedCluster {
   return { ...cluster, members };
 }
 
-/** Returns true if a member can have writes that the others lack. */
-export function hasOwnWrites({ state }: ObservedMember): boolean {
-  return (
-    state.kind === 'diverged' || state.kind === 'removed' || (state.kind === 'withoutData' && state.servesEmptyCluster)
-  );
+/** Returns true if a member has served clients apart from the others. */
+export function hasServedApart({ state }: ObservedMember): boolean {
+  return state.kind === 'diverged' || (state.kind === 'withoutData' && state.servesEmptyCluster);
+}
+
+/** Returns true if the replacement of a member sets data aside that is not known to be unusable. */
+export function isDataDiscarded(member: ObservedMember): boolean {
+  return hasServedApart(member) || !hasState(member, 'withoutData');
 }
 
 /** Returns true if an action touches no member, and loses no data, beyond one that a person has confirmed. */
 export function isActionCoveredBy(confirmed: RepairAction, action: RepairAction): boolean {
   const areAmong = (some: readonly ObservedMember[], all: readonly ObservedMember[]) =>
     some.every(member => all.some(other => isSamePeer(member, other)));
+  const hasOwnData = action.kind === 'replace' ? isDataDiscarded : hasServedApart;
   return (
     action.kind === confirmed.kind &&
     action.continues?.plan.run === confirmed.continues?.plan.run &&
     areAmong(action.targets, confirmed.targets) &&
     areAmong(action.gone, confirmed.gone) &&
-    areAmong(action.targets.filter(hasOwnWrites), confirmed.targets.filter(hasOwnWrites))
+    areAmong(action.targets.filter(hasOwnData), confirmed.targets.filter(hasOwnData))
   );
 }

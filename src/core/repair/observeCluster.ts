@@ -1,10 +1,10 @@
 /** Turns a diagnosis into what a repair decides from. Diagnose and Repair both call it, so they cannot disagree. */
+
 import { groupBy } from '../base/collections';
 import { isEtcdscopeError } from '../base/errors';
 import type { Diagnosis } from '../diagnosis/diagnose';
 import { findingHasObstacle } from '../diagnosis/finding';
-import type { KnownMember } from '../diagnosis/knownMember';
-import { parseInitialCluster, peerUrlOf } from '../diagnosis/knownMember';
+import { type KnownMember, parseInitialCluster, peerUrlOf } from '../diagnosis/knownMember';
 import { isEmptyMember } from '../diagnosis/liveAnswer';
 import { findMemberList, findMembershipListing } from '../diagnosis/membership';
 import { defaultQuota } from '../health/memberSpace';
@@ -16,12 +16,11 @@ import type { Peer } from '../nodes/nodeSetup';
 import type { CertificateRole } from '../nodes/nodeStep';
 import { addressOf, hostOfUrl } from '../nodes/urlParts';
 import type { EarlierRepair } from './earlierRepair';
-import type { RepairJournal } from './internal/repairJournal';
-import { findEarlierRepair, parseJournal } from './internal/repairJournal';
+import { findEarlierRepair, parseJournal, type RepairJournal } from './internal/repairJournal';
 import type { Machine } from './machines';
 import type { ObservedCluster, ObservedMember, ObservedNode } from './observedCluster';
-import type { RepairRefusal } from './repairRefusal';
-import { refuseRepair } from './repairRefusal';
+import { findRestoredRevision } from './repairPlan';
+import { type RepairRefusal, refuseRepair } from './repairRefusal';
 
 const listHostsOfMachines = (machines: readonly Machine[]) => machines.map(({ node }) => node.host);
 
@@ -60,6 +59,10 @@ export function observeCluster(
       clientUrl: row?.clientUrl || (machine && findClientUrl(machine)),
       answersFor: member.answer?.clusterId,
       hash: member.answer?.hash,
+      position: member.position,
+      hasOtherId: diagnosis.causes.some(
+        ({ id, members: own }) => id === 'data-of-other-member' && own.includes(member),
+      ),
       node: machine && {
         ...observeNode(machine),
         // The errors about certificates in the logs of all members can follow from those that are renewed.
@@ -69,6 +72,7 @@ export function observeCluster(
           isRenewing ? /^cert-(?:expired|wrong-ca)$/ : undefined,
         ),
         certificates: renewals.get(machine),
+        manifestCopies: listManifestCopies(diagnosis, member),
       },
     };
   });
@@ -100,12 +104,21 @@ function observeNode({ node, profile, doubt }: Machine): Omit<ObservedNode, 'has
   return {
     setup: node,
     doubt,
+    unmountedVolume: profile.unmountedVolume,
+    hasForceFlag: profile.flags.has('force-new-cluster') && profile.flags.get('force-new-cluster') !== 'false',
     hasFiles: profile.writtenAt !== undefined,
     isParked: profile.launcher?.kind === 'parkedManifest',
     freeBytes: profile.freeBytes,
     quotaBytes: Number(profile.flags.get('quota-backend-bytes')) || defaultQuota,
     configuredPeers: peers.map(([name, peerUrl]) => ({ name, peerUrl })),
   };
+}
+
+function listManifestCopies({ symptoms }: Diagnosis, { node }: KnownMember): readonly string[] {
+  const files = symptoms
+    .flatMap(({ id, evidence }) => (id === 'manifest-copy' ? evidence : []))
+    .map(({ file }) => file);
+  return files.flatMap(file => (node && file.startsWith(node.folder) ? file.slice(node.folder.length - 1) : []));
 }
 
 /** Returns the machines whose API servers use this cluster. */
@@ -168,23 +181,27 @@ function findDoubt(
   return unreadable.length > 0 ? refuseRepair('journal', ...listHostsOfMachines(unreadable)) : undefined;
 }
 
-/** Milliseconds. Stopping all members takes less, and each writes its files once more when it ends. */
-const maxStopTime = 5 * 60 * 1000;
-
-/** Nobody has agreed to lose the writes that came after a restore was interrupted. */
-function hasServedSince(machines: readonly Machine[], { plan, state }: EarlierRepair): boolean {
+/** Nobody has agreed to lose the writes that came after a restore had stopped the members. */
+function hasServedSince(machines: readonly Machine[], { plan, state, stoppedRevision }: EarlierRepair): boolean {
   if (!plan.kept || state !== 'reversible') {
     return false;
   }
-  const seen = BigInt(plan.seenRevision ?? plan.kept.revision);
+  const seen = BigInt(Math.max(plan.seenRevision ?? plan.kept.revision, stoppedRevision));
+  const restored = findRestoredRevision(plan);
   return machines.some(({ member, profile: { writtenAt = 0, journal } }) => {
-    const answer = member?.answer;
-    if (!journal || (answer && answer.revision <= seen)) {
+    const revision = member?.answer?.revision ?? member?.position?.revision;
+    if (!journal) {
       return false;
     }
-    return answer?.hasLeader || writtenAt > journal.writtenAt + maxStopTime;
+    // Only if a database cannot be read does the time of its files have to do.
+    return revision === undefined
+      ? writtenAt > journal.writtenAt + maxStopTime
+      : revision > seen && revision !== restored;
   });
 }
+
+/** Milliseconds. Stopping all members takes less, and each writes its files once more when it ends. */
+const maxStopTime = 5 * 60 * 1000;
 
 const isExpired = ({ certificate }: NodeCertificate, now: number) => Date.parse(certificate.validTo) < now;
 const isForeign = ({ authority }: NodeCertificate) => authority?.hasSigned === false;

@@ -2,6 +2,7 @@
  * A cluster as a repair sees it at one moment. It is plain data, so that the effect of an action on it can be
  * predicted.
  */
+import type { MemberPosition } from '../diagnosis/memberPosition';
 import type { HashFacts } from '../health/healthFacts';
 import type { MemberState } from '../health/memberState';
 import { stoppedManifestsFolder } from '../nodes/kubeadmLayout';
@@ -48,6 +49,10 @@ export interface ObservedMember extends Peer {
   readonly answersFor: string | undefined;
   /** Set if its data was compared with that of other members. */
   readonly hash: HashFacts | undefined;
+  /** Set if its files were read. */
+  readonly position?: MemberPosition | undefined;
+  /** True if it runs or would start with the ID of a different member. */
+  readonly hasOtherId?: boolean;
   /** Undefined unless its machine was named, and is set up for it. */
   readonly node: ObservedNode | undefined;
 }
@@ -58,6 +63,11 @@ export interface ObservedNode {
   readonly doubt: Doubt | undefined;
   /** True if its etcd would not work with new data either, for a reason other than `certificates`. */
   readonly hasObstacle: boolean;
+  /** The mount point of a volume that should hold its data. */
+  readonly unmountedVolume?: string | undefined;
+  /** The files that the kubelet would run in place of the manifest that a repair moves away. */
+  readonly manifestCopies?: readonly string[];
+  readonly hasForceFlag?: boolean;
   /** The certificates that a repair can replace; undefined if all are valid. */
   readonly certificates: { readonly areExpired: boolean; readonly foreign: readonly CertificateRole[] } | undefined;
   /** False if its data directory has neither a database nor a log. */

@@ -2,17 +2,31 @@
 import { findRepeatedLoopback } from '../base/localAddresses';
 import { distributionOf } from '../nodes/distributions';
 import type { NodeSetup, Peer } from '../nodes/nodeSetup';
-import type { NodeStep } from '../nodes/nodeStep';
-import { stepsOn } from '../nodes/nodeStep';
+import { type NodeStep, stepsOn } from '../nodes/nodeStep';
 import { planJoin } from '../nodes/planRejoin';
 import type { RestoreInput } from '../nodes/planRestore';
-import type { RepairAction } from './nextAction';
-import { disarms, hasOwnWrites, hasSurvivingFiles, isObservedHealthy, predictActionEffect } from './nextAction';
-import type { ObservedCluster, ObservedMember } from './observedCluster';
-import { hasState, isNameOf, isOnNode, isSamePeer, labelPeer, listHosts, listSetups } from './observedCluster';
+import {
+  disarms,
+  hasServedApart,
+  hasSurvivingFiles,
+  isDataDiscarded,
+  isObservedHealthy,
+  predictActionEffect,
+  type RepairAction,
+} from './nextAction';
+import {
+  hasState,
+  isNameOf,
+  isOnNode,
+  isSamePeer,
+  labelPeer,
+  listHosts,
+  listSetups,
+  type ObservedCluster,
+  type ObservedMember,
+} from './observedCluster';
 import type { KeptState, RepairPlan } from './repairPlan';
-import type { RepairRefusal } from './repairRefusal';
-import { refuseRepair } from './repairRefusal';
+import { type RepairRefusal, refuseRepair } from './repairRefusal';
 
 /** A snapshot on the user's machine that was written for a repair, with a raised revision. */
 export interface PreparedData extends Pick<RestoreInput, 'file' | 'needs' | 'minRevision'> {
@@ -61,7 +75,7 @@ function beginPlan(cluster: ObservedCluster, action: RepairAction, run: string):
     kind: action.kind,
     targets: listHosts(action.targets),
     gone: action.gone.map(({ name, peerUrl }) => ({ name, peerUrl })),
-    preparation: stepsOn(used, 'prepare', 'provideTools'),
+    preparation: stepsOn(used, 'checkTools', 'prepare', 'provideTools'),
     guards: [],
     reversible: [],
     final: [],
@@ -128,16 +142,21 @@ function guardRemoval(
   return [...guard('requireGone', silent), ...guard('requireNoListener', empty)];
 }
 
+function checkSpace(nodes: readonly NodeSetup[], bytes: number): readonly NodeStep[] {
+  return nodes.map(node => ({ kind: 'checkSpace', node, bytes }));
+}
+
 function planReplacement(plan: RepairPlan, cluster: ObservedCluster, { targets }: RepairAction): RepairPlan {
   const nodes = listSetups(targets);
   const first = nodes[0] as NodeSetup;
   const { others, through, guard } = findMajority(cluster, first);
-  const discards = targets.filter(hasOwnWrites);
-  const guards = nodes.map((node): NodeStep => ({ kind: 'checkSpace', node, bytes: cluster.databaseBytes }));
+  const discards = targets.filter(isDataDiscarded);
+  const guards = [...stepsOn(nodes, 'checkNode'), ...checkSpace(nodes, cluster.databaseBytes)];
   const final: NodeStep[] = [];
   for (const member of targets.filter(isOnNode)) {
     const node = member.node.setup;
-    if (!hasState(member, 'diverged')) {
+    // These can answer as if they were healthy.
+    if (!hasState(member, 'diverged') && !member.hasOtherId) {
       guards.push({ kind: 'requireDown', node, clusterId: member.answersFor ?? cluster.clusterId });
     }
     if (member.listing !== 'unlisted') {
@@ -158,7 +177,7 @@ function planReplacement(plan: RepairPlan, cluster: ObservedCluster, { targets }
     final.push({ kind: 'setAside', node }, ...planJoin({ node, membership: 'absent', through, others: peers }));
   }
   // An API server with several members has used the others, unless one has served it different data.
-  const hasServedOtherData = discards.some(member => !hasState(member, 'removed'));
+  const hasServedOtherData = targets.some(hasServedApart);
   const apiServers = cluster.apiServers.filter(({ node, usesSeveral }) =>
     usesSeveral ? hasServedOtherData : nodes.includes(node),
   );
@@ -241,9 +260,14 @@ export function planNewCluster(
   return {
     ...plan,
     kept: data.kept,
-    seenRevision: Math.max(data.kept.revision, cluster.revision),
-    preparation: [...copy, ...prepare],
+    seenRevision: Math.max(
+      data.kept.revision,
+      cluster.revision,
+      ...targets.map(({ position }) => Number(position?.revision ?? 0)),
+    ),
+    preparation: [...checkSpace(nodes, data.needs.bytes), ...copy, ...prepare],
     guards: [
+      ...stepsOn(nodes, 'checkNode'),
       ...guardRemoval(nodes, gone, kind),
       ...survivors.map((node): NodeStep => ({ kind: 'requireNoLaterWrites', node, revision: data.kept.revision })),
     ],

@@ -50,3 +50,8 @@ export type PlanPart = (typeof planParts)[number];
 export function listRepairNodes(plan: RepairPlan): ReadonlyMap<string, NodeSetup> {
   return new Map(planParts.flatMap(part => plan[part].map(({ node }) => [node.host, node] as const)));
 }
+
+/** Returns the revision of the data that a plan restores, as long as no client has written to it. */
+export function findRestoredRevision({ final }: RepairPlan): bigint | undefined {
+  return final.find(step => step.kind === 'awaitMember')?.minRevision;
+}

@@ -2,7 +2,7 @@
 
 /** Why etcdscope does not change a machine, with the file or the flag. */
 export interface Doubt {
-  readonly reason: 'system' | 'moved' | 'owner' | 'setting' | 'process' | 'locked';
+  readonly reason: 'system' | 'moved' | 'owner' | 'setting' | 'process' | 'locked' | 'missingTool';
   readonly subject: string;
 }
 
@@ -15,11 +15,16 @@ export interface RepairRefusal {
     | 'unaccounted'
     | 'needsHost'
     | 'competing'
+    | 'unsharedWrites'
     | 'noData'
     // The person has to change the cluster.
     | 'byHand'
     | 'restoreByHand'
     | 'obstacle'
+    | 'notMounted'
+    | 'manifestCopy'
+    | 'forceFlag'
+    | 'failedCheck'
     | 'majorityIntact'
     | 'noMajority'
     | 'noSpace'

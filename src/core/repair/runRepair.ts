@@ -1,21 +1,19 @@
 /**
  * Carries out a repair, or the rest of one. It stops at the first step that fails.
  */
-import type { EtcdscopeError } from '../base/errors';
-import { throwIfUnexpected } from '../base/errors';
+
+import { type EtcdscopeError, throwIfUnexpected } from '../base/errors';
 import { openRegularFile } from '../base/regularFile';
+import { openStoredMember } from '../diagnosis/memberPosition';
 import { createWorkFolder, findWorkFolder, nodeFolder, nodeSnapshotFile } from '../nodes/nodePaths';
 import { writeScript, writeStepCommands } from '../nodes/nodeScript';
 import type { NodeSetup } from '../nodes/nodeSetup';
 import type { NodeShell, ScriptResult } from '../nodes/nodeShell';
 import type { NodeStep } from '../nodes/nodeStep';
 import { checkFreeSpace } from '../nodes/scriptGuards';
-import type { EarlierRepair } from './earlierRepair';
-import { repairJournalFile } from './earlierRepair';
-import type { JournalMark } from './internal/repairJournal';
-import { formatJournal } from './internal/repairJournal';
-import type { PlanPart, RepairPlan } from './repairPlan';
-import { listRepairNodes, planParts } from './repairPlan';
+import { type EarlierRepair, repairJournalFile } from './earlierRepair';
+import { formatJournal, type JournalMark } from './internal/repairJournal';
+import { findRestoredRevision, listRepairNodes, type PlanPart, planParts, type RepairPlan } from './repairPlan';
 
 export interface PlannedStep {
   readonly part: PlanPart;
@@ -184,11 +182,22 @@ class LockedRun {
     } else {
       await expectSuccess(runNodeStep(step, plan.run, shell));
     }
+    if (step.kind === 'stop' && plan.kept) {
+      await this.markRevision(step.node, shell);
+    }
     if (part === 'reversible') {
       await this.mark(`reversible-${plan.reversible.indexOf(step) + 1}`);
     }
     if (part === 'final') {
       await this.mark(`${plan.final.indexOf(step) + 1}`);
+    }
+  }
+
+  /** Clients can write until the members stop. A run that continues must not mistake those writes for later ones. */
+  private async markRevision({ dataDirectory }: NodeSetup, shell: NodeShell): Promise<void> {
+    const { revision } = await (await openStoredMember(shell, `${dataDirectory}/member`)).readPosition();
+    if (revision !== undefined && revision !== findRestoredRevision(this.run.plan)) {
+      await this.mark(`stopped-${revision}`);
     }
   }
 

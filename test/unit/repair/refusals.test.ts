@@ -50,9 +50,10 @@ describe('a repair refuses', () => {
     assert.equal(decide(changeMember(oneCorrupted, 'm3', { state: { kind: 'stranger' } })), 'stranger m3');
   });
 
-  it('to replace a member that is only stopped or cut off, even on request', () => {
-    assert.equal(decide(observe(['none', 'none', 'wrongSettings']), { replace: ['m3'] }), 'notReplaceable m3');
-    assert.equal(decide(observe(['none', 'none', 'cutOff']), { replace: ['m3'] }), 'notReplaceable m3');
+  it('to replace a member that can be healthy, or whose settings are at fault, even on request', () => {
+    assert.equal(decide(observe(['none', 'none', 'wrongSettings']), { replace: ['m3'] }), 'obstacle m3');
+    const unasked = changeMember(oneCorrupted, 'm3', { state: { kind: 'notAsked' } });
+    assert.equal(decide(unasked, { replace: ['m3'] }), 'notReplaceable m3');
   });
 
   it('to replace a member whose node was not named, or would not work with new data', () => {
@@ -79,6 +80,7 @@ describe('a repair refuses', () => {
       state: 'reversible',
       reversibleStepsDone: 0,
       finalStepsDone: 0,
+      stoppedRevision: 0,
       hosts: new Map<string, string>(),
       missing: [],
       hasServedSince: false,

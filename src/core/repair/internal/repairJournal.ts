@@ -12,9 +12,16 @@ import { listRepairNodes, planParts, type RepairPlan, repairKinds } from '../rep
 
 /**
  * The name of a part is written before that part begins. A number counts the steps that are done: alone, the final
- * ones.
+ * ones. `stopped` has the revision of a member that a restore has stopped.
  */
-export type JournalMark = 'reversible' | `reversible-${number}` | 'final' | `${number}` | 'undo' | 'ended';
+export type JournalMark =
+  | `stopped-${bigint}`
+  | 'reversible'
+  | `reversible-${number}`
+  | 'final'
+  | `${number}`
+  | 'undo'
+  | 'ended';
 
 export interface RepairJournal {
   readonly host: string;
@@ -72,10 +79,10 @@ export function findEarlierRepair(journals: ReadonlyMap<string, RepairJournal>):
   const isUnique = ({ host }: RepairJournal) => same.filter(([, each]) => each.host === host).length === 1;
   const hosts = new Map(same.filter(([, each]) => isUnique(each)).map(([given, { host }]) => [host, given]));
   const marks = same.flatMap(([, each]) => each.marks);
-  const countSteps = (pattern: RegExp) =>
+  const findHighest = (pattern: RegExp) =>
     marks.reduce((max, mark) => Math.max(max, Number(pattern.exec(mark)?.[1] ?? 0)), 0);
-  const finalStepsDone = countSteps(/^(\d+)$/);
-  const reversibleStepsDone = countSteps(/^reversible-(\d+)$/);
+  const finalStepsDone = findHighest(/^(\d+)$/);
+  const reversibleStepsDone = findHighest(/^reversible-(\d+)$/);
   const missing = [...listRepairNodes(plan).keys()].filter(host => !hosts.has(host));
   return {
     plan,
@@ -83,6 +90,7 @@ export function findEarlierRepair(journals: ReadonlyMap<string, RepairJournal>):
     missing,
     reversibleStepsDone,
     finalStepsDone,
+    stoppedRevision: findHighest(/^stopped-(\d{1,16})$/),
     state: judgeMarks(marks, finalStepsDone >= plan.final.length),
   };
 }
