@@ -16,8 +16,9 @@ import type { ObservedCluster, ObservedMember } from '#core/repair/observedClust
 import { refuseRepair } from '#core/repair/repairRefusal';
 import { type RepairFailure, type RepairRun, runRepair } from '#core/repair/runRepair';
 
-/** `changed` has a different value, `restored` a separate history, and `founded` an empty cluster. */
-type Data = 'good' | 'changed' | 'restored' | 'founded' | 'corrupted' | 'none';
+/** `changed` has a different value, `restored` a separate history, and `founded` an empty cluster. `cloned` is that of a
+ * different member, and `ahead` has writes that the others have lost. */
+type Data = 'good' | 'changed' | 'restored' | 'founded' | 'cloned' | 'ahead' | 'corrupted' | 'none';
 
 export interface ModelMember {
   readonly name: string;
@@ -31,6 +32,7 @@ export interface ModelMember {
   hasWrongSettings?: boolean;
   isCutOff?: boolean;
   hasSmallDisk?: boolean;
+  isUnmounted?: boolean;
   hasExpired?: boolean;
   formerData?: Data;
   restoredData?: 'staged' | 'inUse';
@@ -41,6 +43,9 @@ export const faults = {
   changed: { data: 'changed' },
   restored: { data: 'restored' },
   founded: { data: 'founded' },
+  cloned: { data: 'cloned' },
+  ahead: { data: 'ahead' },
+  unmounted: { isUnmounted: true },
   corrupted: { data: 'corrupted' },
   emptied: { data: 'none' },
   corruptedOnSmallDisk: { data: 'corrupted', hasSmallDisk: true },
@@ -57,8 +62,8 @@ export const faults = {
 
 export type Fault = keyof typeof faults;
 
-const peerUrlOf = (name: string) => `https://${name}:2380`;
-const clientUrlOf = (name: string) => `https://${name}:2379`;
+export const peerUrlOf = (name: string) => `https://${name}:2380`;
+export const clientUrlOf = (name: string) => `https://${name}:2379`;
 const gibibyte = 1024 ** 3;
 
 export class ModelCluster {
@@ -87,8 +92,8 @@ export class ModelCluster {
     return this.members.find(member => member.name === name) as ModelMember;
   }
 
-  private runs({ machine, isParked, hasWrongSettings }: ModelMember): boolean {
-    return machine === 'on' && !isParked && !hasWrongSettings;
+  runs({ machine, isParked, hasWrongSettings, isUnmounted }: ModelMember): boolean {
+    return machine === 'on' && !isParked && !hasWrongSettings && !isUnmounted;
   }
 
   private isInCluster(member: ModelMember): boolean {
@@ -120,11 +125,11 @@ export class ModelCluster {
     return areServing && new Set(relevant.map(({ data }) => data)).size === 1 && this.alarms.length === 0;
   }
 
-  private serves(member: ModelMember): boolean {
+  serves(member: ModelMember): boolean {
     return this.hasQuorum && this.isConnected(member);
   }
 
-  private answers(member: ModelMember): boolean {
+  answers(member: ModelMember): boolean {
     const servesAlone = this.runs(member) && ['restored', 'founded'].includes(member.data);
     return (this.isInCluster(member) || servesAlone) && !member.hasExpired;
   }
@@ -166,6 +171,8 @@ export class ModelCluster {
     const faultsInData = {
       restored: 'history',
       founded: 'emptyCluster',
+      cloned: 'unusable',
+      ahead: 'files',
       corrupted: 'unusable',
       none: 'unusable',
     } as const;
@@ -181,7 +188,8 @@ export class ModelCluster {
     const node = {
       setup: assumeSetup('kubeadm', { name, peerUrl }),
       doubt: undefined,
-      hasObstacle: member.hasWrongSettings === true,
+      hasObstacle: member.hasWrongSettings === true || member.isUnmounted === true,
+      unmountedVolume: member.isUnmounted ? '/var/lib/etcd' : undefined,
       certificates: member.hasExpired ? { areExpired: true, foreign: [] } : undefined,
       hasFiles: data !== 'none',
       isParked: member.isParked === true,

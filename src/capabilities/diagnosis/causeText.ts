@@ -18,7 +18,10 @@ export interface CauseText extends Remedy {
 
 /** What the text of a finding is made from. */
 export interface Words
-  extends Pick<Finding<string>, 'members' | 'subject' | 'message' | 'reason' | 'periods' | 'evidence' | 'defect'>,
+  extends Pick<
+      Finding<string>,
+      'members' | 'subject' | 'subjects' | 'message' | 'reason' | 'periods' | 'evidence' | 'defect'
+    >,
     Pick<Diagnosis, 'cluster' | 'causes'> {
   /** The names of its members. */
   readonly names: string;

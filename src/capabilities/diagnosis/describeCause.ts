@@ -16,11 +16,14 @@ import { nodeCauseTexts } from './nodeCauseTexts';
 import { type OtherText, symptomTexts } from './otherTexts';
 import { programText } from './programTexts';
 import { refusedRequestText } from './refusedRequestText';
+import { makeRemedySafe } from './safeRemedy';
+import { storedDataTexts } from './storedDataTexts';
 
 const causeTexts: Readonly<Record<CauseId, (words: Words) => CauseText>> = {
   ...memberCauseTexts,
   ...hostCauseTexts,
   ...nodeCauseTexts,
+  ...storedDataTexts,
   ...endingTexts,
   'program-error': programText,
   'request-refused': refusedRequestText,
@@ -53,7 +56,7 @@ function chooseText(diagnosis: Diagnosis, cause: Finding): CauseText {
 
 /** `commands` and `alternative` are blocks, each for one machine. */
 export function describeCause(diagnosis: Diagnosis, cause: Finding) {
-  const text = chooseText(diagnosis, cause);
+  const text = makeRemedySafe(diagnosis, cause, chooseText(diagnosis, cause));
   const { steps = [], commands = [], alternative } = text;
   const run = nameRun(diagnosis.cluster.now);
   const change = steps.find(({ kind }) => kind === 'stop' || kind === 'renewCertificates');
@@ -65,12 +68,17 @@ export function describeCause(diagnosis: Diagnosis, cause: Finding) {
     alternative:
       alternative && printSteps(alternative.steps, run).map(block => `${comment(alternative.condition)}\n${block}`),
     title: cause.certainty === 'likely' ? l10n.t('Probably: {0}', text.title) : text.title,
-    danger:
-      text.danger ??
-      l10n.t(
-        'Do not empty a data directory, restore a backup or use --force-new-cluster: nothing shows that the data is the problem.',
-      ),
+    danger: text.danger ?? describeUsualDanger(diagnosis),
   };
+}
+
+function describeUsualDanger({ states }: Diagnosis): string {
+  const isAnyDataWrong = [...states.values()].some(({ kind }) => kind === 'withoutData' || kind === 'diverged');
+  return isAnyDataWrong
+    ? l10n.t('Do not empty a data directory, restore a backup or use --force-new-cluster to fix this cause.')
+    : l10n.t(
+        'Do not empty a data directory, restore a backup or use --force-new-cluster: nothing shows that the data is the problem.',
+      );
 }
 
 export function describeSymptom(diagnosis: Diagnosis, symptom: Finding<SymptomId>): OtherText {

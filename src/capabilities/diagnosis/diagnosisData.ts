@@ -25,6 +25,7 @@ export function diagnosisData(diagnosis: Diagnosis): object {
     verdict: decideVerdict(diagnosis, repair),
     request: request && { id: request.id, title: request.sentence, command: request.command },
     repairs: repair.offers.map(({ title, condition, command }) => ({ title, condition, command })),
+    repairBlocker: repair.blocker?.join('. '),
     causes: causes.map(cause => {
       const { title, meaning, remedy, commands, alternative, danger } = describeCause(diagnosis, cause);
       return {

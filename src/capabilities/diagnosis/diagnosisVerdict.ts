@@ -15,6 +15,7 @@ import { describeCause } from './describeCause';
 import { remarkTexts, symptomTexts } from './otherTexts';
 import { namesOfMembers } from './remedies';
 import type { RepairOffers } from './repairOffer';
+import { describeNewestData } from './storedDataTexts';
 import { unreadLines } from './unreadSection';
 
 /** These say that a member does not run, even if the others keep their quorum. */
@@ -79,7 +80,11 @@ export function decideVerdict(diagnosis: Diagnosis, { interruption }: RepairOffe
   const [cause] = causes;
   const symptom = worstSymptom(diagnosis);
   const listGap = l10n.t('The member list could not be read, so members can be missing here.');
-  const state = presentItems([quorumText(diagnosis) || undefined, lacksMemberList(cluster) && listGap]).join(' ');
+  const state = presentItems([
+    quorumText(diagnosis) || undefined,
+    describeNewestData(diagnosis),
+    lacksMemberList(cluster) && listGap,
+  ]).join(' ');
   if (interruption) {
     return { level: 'bad', sentence: interruption, detail: state };
   }

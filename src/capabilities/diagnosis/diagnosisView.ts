@@ -51,7 +51,7 @@ export type DiagnosisButton =
 /** Longer steps would bury the answer. */
 const maxCommandLines = 12;
 
-function offerSection({ offers }: RepairOffers): ReportSection<DiagnosisButton> | false {
+function offerSection({ offers, blocker }: RepairOffers): ReportSection<DiagnosisButton> | false {
   const findings = offers.map(
     ({ title, condition, command, request }): ReportFinding<DiagnosisButton> => ({
       level: 'information',
@@ -62,6 +62,14 @@ function offerSection({ offers }: RepairOffers): ReportSection<DiagnosisButton> 
       action: { id: 'planRepair', label: l10n.t('Plan a Repair…'), [about]: request },
     }),
   );
+  if (blocker) {
+    const [title, detail] = blocker;
+    const finding = { level: 'warning', title, items: [], paragraphs: [{ text: [detail] }], commands: [] } as const;
+    if (findings.length === 0) {
+      return { title: l10n.t('What Blocks a Repair'), findings: [finding] };
+    }
+    findings.push(finding);
+  }
   return findings.length > 0 && { title: l10n.t('Repair, After a Plan That You Confirm'), findings };
 }
 
@@ -132,7 +140,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
       const isVerdict = causes.length === 0 && finding === (worstSymptom(diagnosis) as Finding<string>);
       return {
         level: level(finding.id),
-        title: isVerdict ? l10n.t('What shows it') : title,
+        title: isVerdict ? l10n.t('Evidence') : title,
         ...quoteLines(finding.evidence),
         paragraphs: [{ text: [advice] }],
         commands: [],
@@ -157,7 +165,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
       { label: l10n.t('What to do'), text: [isRepaired ? pointAtOffer(repair, offer) : remedy] },
     ]);
     // The verdict has the title of a single cause.
-    const heading = causes.length === 1 && title === verdict.sentence ? l10n.t('What shows it') : title;
+    const heading = causes.length === 1 && title === verdict.sentence ? l10n.t('Evidence') : title;
     return {
       level: 'bad',
       title: heading,
@@ -205,7 +213,8 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
   const { size: length } = new Set(cluster.files.map(({ name }) => name));
   const shown = repair.interruption ? [offerSection(repair), members, unreadSection(diagnosis)] : sections;
   // Logs also name the members of earlier times.
-  const present = cluster.main ? [...diagnosis.states.keys()] : cluster.members;
+  const present =
+    cluster.main || cluster.members.some(({ node }) => node) ? [...diagnosis.states.keys()] : cluster.members;
   const view: ReportView<DiagnosisButton> = {
     title: l10n.t('Diagnosis'),
     facts: [namesOfMembers(present), length === 1 ? l10n.t('1 file') : l10n.t('{0} files', numberText(length))],

@@ -6,26 +6,33 @@ import { shellWord } from '#core/base/shellQuoting';
 import { isOnlyVoter } from '#core/diagnosis/diagnosedCluster';
 import { compareAuthorities, refusedFlagsOf } from '#core/diagnosis/findingDetails';
 import { inferFlag, inferSetup } from '#core/diagnosis/inferSetup';
-import { memberFlag, ownPeerUrl } from '#core/diagnosis/knownMember';
+import { hasOwnAddress, type KnownMember, memberFlag, ownPeerUrl } from '#core/diagnosis/knownMember';
+import { hasQuorum, listNewestMembers } from '#core/diagnosis/membership';
 import { flagName } from '#core/diagnosis/settingsFile';
+import { findMemoryLimit } from '#core/diagnosis/staticPodManifest';
 import { suggestFlag } from '#core/diagnosis/suggestFlag';
+import { isMajority } from '#core/health/memberState';
 import { distributionOf } from '#core/nodes/distributions';
 import { writeStepCommands } from '#core/nodes/nodeScript';
 import { setupPlaceholders } from '#core/nodes/nodeSetup';
-import { stepsOn } from '#core/nodes/nodeStep';
+import { type NodeStep, stepsOn } from '#core/nodes/nodeStep';
 import { hostOfUrl } from '#core/nodes/urlParts';
-import { millisecondsText } from '#report/messageText';
+import { millisecondsText, shortened } from '#report/messageText';
 import type { CauseText, Words } from './causeText';
 import {
+  adviseOnQuorum,
   changeFlags,
   moveToNewAddress,
   namesOfMembers,
   peerAddressOf,
+  type Remedy,
   reissue,
   renewCertificates,
   updatePeerUrl,
   withTools,
+  writeRepairFor,
 } from './remedies';
+import { copyData } from './storedDataTexts';
 
 const noRestart = ({ node }: Words) =>
   distributionOf(node).certificates === 'withRestart'
@@ -172,11 +179,13 @@ export const hostCauseTexts = {
           ],
     ),
   }),
-  killed: ({ names, subject, inspect }) => ({
+  killed: ({ names, subject, members, inspect }) => ({
     title: subject
       ? l10n.t('{0} is killed for lack of memory', names)
       : l10n.t('Something outside of etcd kills {0}', names),
-    meaning: subject ? undefined : `${notAtFault()} ${l10n.t('The usual reason is a lack of memory.')}`,
+    meaning: subject
+      ? describeMemoryLimit(members)
+      : `${notAtFault()} ${l10n.t('The usual reason is a lack of memory.')}`,
     remedy: l10n.t('Check the log of the kernel, and the memory limit of etcd.'),
     steps: inspect(() => ["journalctl -k --since=-2h | grep -iE 'oom|killed process' | tail -n 30"]),
   }),
@@ -206,28 +215,7 @@ export const hostCauseTexts = {
     remedy: l10n.t('Check the time synchronization on each of them.'),
     commands: ['timedatectl'],
   }),
-  'address-changed': ({ cluster, members, names, quoted, subject, node, each }) => {
-    const isDown = members.some(member => cluster.runStates.get(member) === 'down');
-    return {
-      title:
-        subject === undefined
-          ? l10n.t('The address of {0} differs from the one in the member list', names)
-          : l10n.t('{0} no longer has the address {1}', names, quoted),
-      meaning: isDown ? l10n.t('If only a flag has a wrong address, correct that flag.') : undefined,
-      remedy: adviseOnChangedAddress(node, isDown),
-      steps: distributionOf(node).managesMembers
-        ? []
-        : each((own, member) =>
-            isDown
-              ? moveToNewAddress(cluster, member, subject ?? hostOfUrl(own.peerUrl))
-              : [
-                  ...withTools(own),
-                  updatePeerUrl(cluster, member, { ...own, peerUrl: ownPeerUrl(member) ?? setupPlaceholders.peerUrl }),
-                ],
-          ),
-      plan: isDown ? undefined : 'members',
-    };
-  },
+  'address-changed': describeChangedAddress,
   'peer-unreachable': ({ cluster, members, quoted }) => {
     const targets = members.length > 0 ? members : cluster.members;
     const failures = cluster.failures.filter(({ to }) => targets.includes(to));
@@ -281,12 +269,11 @@ export const hostCauseTexts = {
   'cert-wrong-ca': words => ({
     title: l10n.t('{0} is not signed by the CA that the other side trusts', certificateText(words)),
     remedy: `${l10n.t('First check that --trusted-ca-file and --peer-trusted-ca-file name the right CA.')} ${l10n.t("Install the cluster's CA there, issue the certificates from it, and RESTART etcd: it does not read the CA file again.")}`,
-    steps: words.each((node, member) => [
-      ...reissue(words.cluster, member, words.subject),
-      ...(distributionOf(node).certificates === 'oneByOne' && words.subject !== 'client'
-        ? stepsOn(node, 'restart')
-        : []),
-    ]),
+    steps: words.each((node, member) => {
+      const steps = reissue(words.cluster, member, words.subject);
+      const restarts = steps.some(({ kind }) => kind === 'issueCertificate') && words.subject !== 'client';
+      return restarts ? [...steps, { kind: 'restart', node }] : steps;
+    }),
   }),
   'ca-differs': words => {
     const { cluster, names, each } = words;
@@ -350,17 +337,78 @@ export const hostCauseTexts = {
   }),
 } satisfies Record<string, (words: Words) => CauseText>;
 
-function adviseOnChangedAddress(node: Words['node'], isDown: boolean): string {
+function describeMemoryLimit([member]: readonly KnownMember[]): string | undefined {
+  const limit = member?.files.map(({ manifest }) => manifest && findMemoryLimit(manifest)).find(Boolean);
+  return limit && l10n.t('Its manifest limits its memory to {0}.', shortened(limit));
+}
+
+function describeChangedAddress(words: Words): CauseText {
+  const { cluster, members, names, quoted, subject, subjects, node, each } = words;
+  // A member that runs at its new address looks down to those that call its old one.
+  const isDown = (member: KnownMember) => cluster.runStates.get(member) === 'down' && !hasOwnAddress(member);
+  const isAnyDown = members.some(isDown);
+  let title = l10n.t('{0} no longer has the address {1}', names, quoted);
+  if (subject === undefined) {
+    title = l10n.t('The address of {0} differs from the one in the member list', names);
+  } else if (subjects) {
+    title = l10n.t('The addresses of {0} have changed', names);
+  }
+  const meaning = isAnyDown ? l10n.t('If only a flag has a wrong address, correct that flag.') : undefined;
   if (distributionOf(node).managesMembers) {
-    return l10n.t(
+    const remedy = l10n.t(
       'Give the machine its old address back. Otherwise, let it join again, or reset a single server with --cluster-reset.',
     );
+    return { title, meaning, remedy };
   }
-  return isDown
+  const canUpdate = hasQuorum(cluster) !== false || members.every(member => isOnlyVoter(cluster, member));
+  const steps = each((own, member) => {
+    if (isDown(member)) {
+      return moveToNewAddress(cluster, member, subjects?.get(member) ?? subject ?? hostOfUrl(own.peerUrl), canUpdate);
+    }
+    const update = updatePeerUrl(cluster, member, { ...own, peerUrl: ownPeerUrl(member) ?? setupPlaceholders.peerUrl });
+    return canUpdate ? [...withTools(own), update] : [];
+  });
+  if (!canUpdate) {
+    return { title, meaning, ...moveWithoutQuorum(words, steps) };
+  }
+  const remedy = isAnyDown
     ? l10n.t(
         'Give the machine its old address back. Otherwise, change three things: the flags, the certificates and the member list.',
       )
     : l10n.t('Correct its peer URL in the member list. With TLS, its certificates must name the new address too.');
+  return { title, meaning, remedy, steps, plan: isAnyDown ? undefined : 'members' };
+}
+
+/** @param moves The steps that give the nodes their new addresses. */
+function moveWithoutQuorum({ cluster, members }: Words, moves: readonly NodeStep[]): Remedy {
+  const lost = l10n.t(
+    'Without a quorum, the member list cannot be corrected. Give the machines their old addresses back, if you can.',
+  );
+  const others = (cluster.voters ?? cluster.members).filter(member => !members.includes(member));
+  if (isMajority(others.length, others.length + members.length)) {
+    return { remedy: adviseOnQuorum(cluster, members) };
+  }
+  // Members that have moved can still call one that has not, which can be enough for a quorum.
+  if (moves.length > 0) {
+    return {
+      remedy: `${lost} ${l10n.t('Otherwise, change the flags and the certificates on each node. Then diagnose again, for the member list.')}`,
+      steps: moves,
+    };
+  }
+  const [newest] = listNewestMembers(cluster);
+  if (!newest) {
+    return {
+      remedy: `${lost} ${l10n.t('Otherwise, diagnose all nodes with --ssh, to find the one with the newest data.')}`,
+    };
+  }
+  const copy = copyData(cluster, newest);
+  return {
+    remedy: `${lost} ${l10n.t('Otherwise, restore all members from the data of {0}, which is the newest. That writes a list with the new peer URLs.', namesOfMembers([newest]))}`,
+    steps: [copy],
+    commands: [writeRepairFor(cluster, { from: copy.file })],
+    danger: l10n.t('Do not empty a member, and do not restore an older backup: the data is intact.'),
+    plan: 'restore',
+  };
 }
 
 function adviseOnExpiredCertificate(words: Words): Pick<CauseText, 'remedy' | 'steps'> {

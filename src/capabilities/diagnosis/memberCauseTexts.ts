@@ -2,10 +2,10 @@
 
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '#core/base/shellQuoting';
-import { currentRun } from '#core/diagnosis/diagnosedCluster';
+import { currentRun, type DiagnosedCluster } from '#core/diagnosis/diagnosedCluster';
 import { defaultPeerUrl, findMemberVersion } from '#core/diagnosis/findingDetails';
 import { inferSetup } from '#core/diagnosis/inferSetup';
-import { type KnownMember, knownMemberId, ownPeerUrl } from '#core/diagnosis/knownMember';
+import { type KnownMember, knownMemberId, ownPeerUrl, restoreOf } from '#core/diagnosis/knownMember';
 import { findExitLine } from '#core/diagnosis/memberRun';
 import { areOutvoted } from '#core/diagnosis/membership';
 import { distributionOf } from '#core/nodes/distributions';
@@ -86,6 +86,7 @@ function describeDifferentData({ cluster, node, members, names }: Words): CauseT
       meaning: l10n.t('No majority shows which is right.'),
       remedy: adviseOnCompetingData(),
       commands: writeComparison(cluster),
+      isChoice: true,
       danger: l10n.t('Do not replace a member or disarm an alarm yet: the leader can be the one with the wrong data.'),
       plan: 'restore',
     };
@@ -98,6 +99,20 @@ function describeDifferentData({ cluster, node, members, names }: Words): CauseT
     steps: [...withTools(node), { kind: 'compareHashes', node, through: listEndpoints(cluster, voters) }],
     danger,
     plan: 'members',
+  };
+}
+
+function describeSharedIdentity({ members, names, quoted }: Words): CauseText {
+  return {
+    title:
+      members.length > 0
+        ? l10n.t('{0} runs with the ID of a different member, whose peer URL is {1}', names, quoted)
+        : l10n.t('Several members have the same ID'),
+    meaning: l10n.t('Either a data directory was copied, or a restore was given a wrong name or peer URL.'),
+    remedy: l10n.t(
+      'Diagnose all nodes with --ssh, which compares their files. If a majority serves, only this member must be replaced.',
+    ),
+    danger: l10n.t('Do not restore a backup before you know that no majority serves.'),
   };
 }
 
@@ -124,11 +139,17 @@ export const memberCauseTexts = {
         };
     return { ...texts, steps, danger: othersAreNewer(), plan: 'members' };
   },
-  'already-bootstrapped': replaced(
-    names =>
-      l10n.t('{0} cannot start: its data directory is empty, but the cluster knows it as a member with data', names),
-    () => l10n.t('First check that its disk is mounted and that --data-dir is right: then nothing else is needed.'),
-  ),
+  'already-bootstrapped': words => ({
+    // etcd creates an empty database before it fails.
+    title: words.members.some(({ position }) => (position?.revision ?? 0n) > 1n)
+      ? l10n.t('{0} cannot start: it has a database, but no write-ahead log', words.names)
+      : l10n.t(
+          '{0} cannot start: its data directory is empty, but the cluster knows it as a member with data',
+          words.names,
+        ),
+    meaning: l10n.t('First check that its disk is mounted and that --data-dir is right: then nothing else is needed.'),
+    ...replace(words.cluster, words.members, words.causes),
+  }),
   'raft-log-lost': words =>
     (words.members.some(({ files }) => files.some(({ directory }) => directory?.problem === 'logMissing'))
       ? replaced(
@@ -191,6 +212,7 @@ export const memberCauseTexts = {
     remedy: l10n.t('Check the file. Only a copy of member/snap/db has no digest, and needs --skip-hash-check.'),
     commands: ['etcdscope snapshot status BACKUP.db'],
     danger: keepSnapshot(),
+    isChoice: true,
     plan: 'restore',
   }),
   'member-list-differs': ({ cluster, members: [first], names, each }) => {
@@ -257,14 +279,17 @@ export const memberCauseTexts = {
       const hasRunThere = member.runs.some(({ clusterId }) =>
         othersOf(cluster, member).some(other => clusterId !== undefined && currentRun(other)?.clusterId === clusterId),
       );
-      return rejoin(cluster, member, hasRunThere ? 'listed' : 'added');
+      const isStarted = cluster.main ? Boolean(member.listed?.name) : hasRunThere;
+      return rejoin(cluster, member, isStarted ? 'listed' : 'added');
     }),
     danger: l10n.t('Do not empty a member before you know which side has the right data.'),
   }),
   'forced-new-cluster': ({ names, each }) => ({
-    title: l10n.t('{0} was started with --force-new-cluster while other members were running', names),
-    meaning: l10n.t('Remove that flag. With it, each start removes all other members.'),
-    remedy: l10n.t('Then add the others again, one at a time, and start them without their old data.'),
+    title: l10n.t('{0} was started with --force-new-cluster, which has removed the other members', names),
+    meaning: l10n.t('With that flag, each start removes all other members.'),
+    remedy: l10n.t(
+      'Remove that flag first. Then diagnose again: the other members must join again without their old data.',
+    ),
     steps: each(node => changeFlags(node, { 'force-new-cluster': null })),
     danger: l10n.t('Keep the data directories of the others: they can have writes that this member lacks.'),
     plan: 'members',
@@ -283,9 +308,11 @@ export const memberCauseTexts = {
       steps: members.flatMap(member => rejoin(cluster, member, 'listed')),
     },
     danger: l10n.t('Each choice discards the data of one side. Save a snapshot of the other members first.'),
+    isChoice: true,
     plan: 'restore',
   }),
-  'restored-wrong-identity': ({ cluster, members, names, subject, quoted, node }) => {
+  'restored-wrong-identity': words => {
+    const { cluster, members, names, subject, quoted, node } = words;
     const canUpdate =
       subject === defaultPeerUrl &&
       members.length === 1 &&
@@ -304,6 +331,10 @@ export const memberCauseTexts = {
         { kind: 'promoteMember', node: own, through: listEndpoints(cluster, members) },
       ];
     };
+    // A data directory that was copied leaves the same lines, except for that of the restore.
+    if (subject !== defaultPeerUrl && !cluster.members.some(restoreOf)) {
+      return describeSharedIdentity(words);
+    }
     return {
       title:
         subject === undefined
@@ -380,10 +411,10 @@ export const memberCauseTexts = {
       ),
     };
   },
-  'data-of-newer-release': ({ names, subject, members: [member] }) => ({
+  'data-of-newer-release': ({ cluster, names, subject, members: [member] }) => ({
     title: l10n.t('{0} cannot start: its data was written by a newer release of etcd', names),
     meaning: compareVersions(member && findMemberVersion(member), subject),
-    remedy: subject ? l10n.t('Run etcd {0} on it again.', subject) : l10n.t('Run the newer release on it again.'),
+    remedy: adviseOnRelease(cluster, member, subject),
     danger: l10n.t('Do not empty the data directory to make the older release start.'),
   }),
   'v2-data': ({ names, inspect }) => ({
@@ -414,4 +445,17 @@ export const memberCauseTexts = {
 
 function compareVersions(running: string | undefined, ofData: string | undefined): string | undefined {
   return running && ofData && l10n.t('It runs etcd {0}, and its data is of etcd {1}.', shortened(running), ofData);
+}
+
+function adviseOnRelease(
+  { main }: DiagnosedCluster,
+  member: KnownMember | undefined,
+  ofData: string | undefined,
+): string {
+  const release = main?.version ?? ofData;
+  const manifest = member?.node?.launcher?.path;
+  const advice = release
+    ? l10n.t('Run etcd {0} on it again.', shortened(release))
+    : l10n.t('Run the newer release on it again.');
+  return manifest ? `${advice} ${l10n.t('Its image is set in {0}.', shortened(manifest))}` : advice;
 }

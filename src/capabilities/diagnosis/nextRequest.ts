@@ -34,6 +34,8 @@ const settled: readonly SymptomId[] = [
   'force-flag-set',
   'disk-nearly-full',
   'manifest-copy',
+  'volume-unused',
+  'writes-left-behind',
   'flags-not-applied',
   'empty',
   'other-cluster',

@@ -2,6 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '#core/base/shellQuoting';
+import { hasQuorum } from '#core/diagnosis/membership';
 import { manifestsFolder } from '#core/nodes/kubeadmLayout';
 import { stepsOn } from '#core/nodes/nodeStep';
 import type { CauseText, Words } from './causeText';
@@ -14,8 +15,8 @@ export const nodeCauseTexts = {
       ? {
           title: l10n.t('{0} has started a new, empty cluster, while the other members have the data', names),
           meaning: l10n.t('It looks healthy, and its clients see none of the keys.'),
-          remedy: `${l10n.t('First check that its disk is mounted and that --data-dir is right: then nothing else is needed.')} ${cluster.quorum === 'kept' ? l10n.t('Replace the member. It gets a new copy of the data from the others.') : l10n.t('Otherwise, save a snapshot of a member with data before you restart it.')}`,
-          steps: cluster.quorum === 'kept' ? members.flatMap(member => rejoin(cluster, member, 'listed')) : [],
+          remedy: `${l10n.t('First check that its disk is mounted and that --data-dir is right: then nothing else is needed.')} ${hasQuorum(cluster) ? l10n.t('Replace the member. It gets a new copy of the data from the others.') : l10n.t('Otherwise, save a snapshot of a member with data before you restart it.')}`,
+          steps: hasQuorum(cluster) ? members.flatMap(member => rejoin(cluster, member, 'listed')) : [],
           danger: othersAreNewer(),
           plan: 'members',
         }
@@ -29,11 +30,30 @@ export const nodeCauseTexts = {
             'Do not delete the former directory, and do not let a scheduled backup replace the last good one.',
           ),
         },
-  'host-unreachable': ({ names }) => ({
-    title: l10n.t('The machine of {0} answers neither ssh nor the other members', names),
+  'volume-not-mounted': ({ names, subject = '', quoted, each }) => ({
+    title: l10n.t('The volume for the data of {0} is not mounted: {1}', names, quoted),
+    meaning: l10n.t('etcd sees the folder below the mount point instead. Its data is probably intact on the volume.'),
     remedy: l10n.t(
-      'Turn it on, or repair its network: it then catches up. If it is gone for good, remove its member before you add a new one.',
+      'Stop etcd, run {0}, and start etcd again. Only if the volume is lost for good, remove it from /etc/fstab or remove its mount unit, and diagnose again.',
+      `mount ${shellWord(subject)}`,
     ),
+    steps: each(node => [
+      ...stepsOn(node, 'prepare', 'checkTools', 'stop'),
+      { kind: 'mountVolume', node, mountPoint: subject },
+      ...stepsOn(node, 'start', 'restartKubernetes'),
+    ]),
+    danger: l10n.t(
+      'Do not replace the member or restore a backup: the new data would be on the wrong disk, and the next boot would cover it.',
+    ),
+  }),
+  'host-unreachable': ({ cluster, names }) => ({
+    title: l10n.t('The machine of {0} answers neither ssh nor the other members', names),
+    remedy:
+      hasQuorum(cluster) === false
+        ? l10n.t('Turn it on, or repair its network, and diagnose again.')
+        : l10n.t(
+            'Turn it on, or repair its network, and diagnose again. If it is gone for good, remove its member before you add a new one.',
+          ),
     plan: 'members',
   }),
   'manifest-duplicate': ({ names, quoted, subject = '', each }) => ({

@@ -16,8 +16,8 @@ export function nodeSection({ cluster: { members, main }, states }: Diagnosis): 
   const table = buildTable(asked, [
     { title: l10n.t('Member'), cell: ({ name }) => nameText(name) },
     { title: l10n.t('State'), cell: member => stateText(member, states.get(member)) },
-    { title: l10n.t('Cluster ID'), cell: ({ answer }) => answer?.clusterId ?? '' },
-    { title: l10n.t('Revision'), cell: ({ answer }) => (answer ? numberText(answer.revision) : ''), isNumber: true },
+    { title: l10n.t('Cluster ID'), cell: ({ answer, position }) => (answer ?? position)?.clusterId ?? '' },
+    { title: l10n.t('Revision'), cell: revisionText, isNumber: true },
     {
       title: l10n.t('Distribution'),
       cell: ({ node }) => (node?.distribution ? distributions[node.distribution].label : ''),
@@ -29,6 +29,13 @@ export function nodeSection({ cluster: { members, main }, states }: Diagnosis): 
     },
   ]);
   return asked.length > 0 && { title: l10n.t('Members Now'), table };
+}
+
+function revisionText({ answer, position }: KnownMember): string {
+  if (answer) {
+    return numberText(answer.revision);
+  }
+  return position?.revision === undefined ? '' : l10n.t('{0} in its files', numberText(position.revision));
 }
 
 function stateText({ answer, node, silence }: KnownMember, state: MemberState | undefined): string {
@@ -44,8 +51,9 @@ function stateText({ answer, node, silence }: KnownMember, state: MemberState | 
 }
 
 /** Returns the same as data. */
-export function nodeData({ answer, node }: KnownMember): object {
+export function nodeData({ answer, node, position }: KnownMember): object {
   return {
+    stored: position,
     answer: answer && {
       clusterId: answer.clusterId,
       hasLeader: answer.hasLeader,

@@ -1,16 +1,18 @@
 /** What is wrong without a known cause, what is only worth knowing, and what was not read. */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '#core/base/collections';
 import type { UnreadDiagnosticReason } from '#core/diagnosis/diagnosticFile';
 import { hasYear, minute, second } from '#core/diagnosis/evidence';
 import type { RemarkId, SymptomId } from '#core/diagnosis/finding';
-import type { RunPeriod } from '#core/diagnosis/memberRun';
-import { mergedSpans } from '#core/diagnosis/memberRun';
+import { mergedSpans, type RunPeriod } from '#core/diagnosis/memberRun';
 import { distributionOf } from '#core/nodes/distributions';
 import { andMore, durationText, millisecondsText, nameText, shortened, textLanguage } from '#report/messageText';
 import { dateTimeText } from '#report/timeText';
 import type { Words } from './causeText';
 import { programText } from './programTexts';
+import { writeRepairFor } from './remedies';
+import { describeComparison } from './storedDataTexts';
 
 export interface OtherText {
   readonly title: string;
@@ -29,13 +31,11 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
       'Check whether the kubelet or the systemd unit of etcd is running, and read its log. After a crash, the kubelet waits for up to 5 minutes: diagnose again after the next start.',
     ),
   }),
-  'no-leader': ({ names, subject, quoted }) => ({
-    title: subject
-      ? l10n.t('{0} has no leader: it gets no votes from {1}', names, quoted)
-      : l10n.t('{0} has no leader, so it cannot serve writes', names),
-    advice: l10n.t(
-      'A majority of the members must run, and reach each other on the peer port. Start those that are down.',
-    ),
+  'no-leader': words => ({
+    title: words.subject
+      ? l10n.t('{0} has no leader: it gets no votes from {1}', words.names, words.quoted)
+      : l10n.t('{0} has no leader, so it cannot serve writes', words.names),
+    advice: adviseBesideMajority(words) ?? adviseWithoutLeader(words),
   }),
   'join-failed': ({ names }) => ({
     title: l10n.t('{0} cannot join: no member of its --initial-cluster answers', names),
@@ -62,11 +62,13 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
     title: l10n.t('The log of {0} ends while it is starting', names),
     advice: l10n.t('If the log has no later line, the process hangs or was killed.'),
   }),
-  'no-answer': ({ names }) => ({
-    title: l10n.t('{0} does not answer on its client port', names),
-    advice: l10n.t(
-      'A member that has started without a quorum opens that port only when it has a leader. Otherwise, check that the process is not frozen.',
-    ),
+  'no-answer': words => ({
+    title: l10n.t('{0} does not answer on its client port', words.names),
+    advice:
+      adviseBesideMajority(words) ??
+      l10n.t(
+        'A member that has started without a quorum opens that port only when it has a leader. Otherwise, check that the process is not frozen.',
+      ),
   }),
   defragmenting: ({ names }) => ({
     title: l10n.t('{0} is defragmenting its database, and serves nothing until it has finished', names),
@@ -106,6 +108,18 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
       'The kubelet can switch to it at any time, and undo an edit. Move it out of the folder, one node at a time: that restarts etcd.',
     ),
   }),
+  'writes-left-behind': ({ names }) => ({
+    title: l10n.t('{0} has an unused copy of the data with writes that the cluster lacks', names),
+    advice: l10n.t(
+      'The cluster has probably returned to an older state. If that was intended, move the copy off the node. Otherwise, keep the copy, and compare it with the cluster: etcdscope diff shows what is missing, and etcdscope repair --from restores an archive of it.',
+    ),
+  }),
+  'volume-unused': ({ names }) => ({
+    title: l10n.t('{0} runs without the volume that is set up for its data', names),
+    advice: l10n.t(
+      'At the next boot, that volume covers the data that it uses now. Do not mount it while etcd runs. If the volume is no longer in use, remove it from /etc/fstab or remove its mount unit. Otherwise, stop etcd, mount the volume, and diagnose again.',
+    ),
+  }),
   'flags-not-applied': ({ names }) => ({
     title: l10n.t('{0} runs with different flags than its manifest has', names),
     advice: l10n.t('If the manifest was not edited just now, check that the kubelet runs, and read its journal.'),
@@ -131,6 +145,31 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
     };
   },
 };
+
+/** Returns undefined unless a member runs on a node that was probed, and the others serve without it. */
+function adviseBesideMajority({ cluster, members }: Words): string | undefined {
+  if (!cluster.main?.hasLeader || !members.every(({ node }) => node?.isRunning)) {
+    return undefined;
+  }
+  return presentItems([
+    l10n.t(
+      'The other members have a leader, so either it cannot exchange messages with them, or its data keeps it from joining.',
+    ),
+    ...members.map(({ name, position }) => describeComparison(nameText(name), position)),
+    l10n.t(
+      'If it has just started, wait a minute. Otherwise, test the peer port in both directions, and read its log. If the network works, this plans a new copy of its data: {0}',
+      writeRepairFor(cluster, { replace: members.map(({ name }) => name) }),
+    ),
+  ]).join(' ');
+}
+
+function adviseWithoutLeader({ cluster: { voters, members } }: Words): string {
+  return (voters ?? members).every(({ node }) => node?.isRunning)
+    ? l10n.t(
+        'All members that were checked run. Test the peer port between all members, in both directions, and read their logs.',
+      )
+    : l10n.t('A majority of the members must run, and reach each other on the peer port. Start those that are down.');
+}
 
 function failedClientText({ reason, subject, quoted, node }: Words): OtherText {
   const address = subject ? quoted : l10n.t('the address of etcd');

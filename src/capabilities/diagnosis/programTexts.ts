@@ -10,7 +10,7 @@ type Explained = {
   [Id in ProgramMessageId]: (typeof programMessages)[Id]['kind'] extends 'recovery' ? never : Id;
 }[ProgramMessageId];
 
-export function programText({ message, subject = '', quoted }: Words): CauseText {
+export function programText({ message, subject = '', quoted, members, names }: Words): CauseText {
   const upgrade = l10n.t('Save a snapshot, then upgrade etcd one minor release at a time.');
   const inItsLog = l10n.t('The reason is in the log of the process that has ended.');
   const checkPorts = l10n.t(
@@ -35,13 +35,19 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
       ),
     },
     noImage: {
-      title: l10n.t('The kubelet cannot pull the image of etcd'),
+      title:
+        members.length > 0
+          ? l10n.t('The kubelet of {0} cannot pull the image of etcd', names)
+          : l10n.t('The kubelet cannot pull the image of etcd'),
       remedy: l10n.t(
         'Check its name and tag, and that the node reaches the registry. crictl images lists those that the node has.',
       ),
     },
     noContainer: {
-      title: l10n.t('The kubelet cannot create the container of etcd'),
+      title:
+        members.length > 0
+          ? l10n.t('The kubelet of {0} cannot create the container of etcd', names)
+          : l10n.t('The kubelet cannot create the container of etcd'),
       remedy: l10n.t(
         'The end of the error has the reason. Check the command, the volumes and the limits in the manifest, and the container runtime.',
       ),
@@ -74,6 +80,16 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
       remedy: l10n.t(
         'Check that the file in ExecStart exists, is executable, and is for the processor of this machine.',
       ),
+    },
+    otherArchitecture: {
+      title: l10n.t('etcd never ran: its program is for a different processor architecture'),
+      remedy: l10n.t(
+        'Use the image or the release for the architecture that uname -m prints on that machine. If it is that one, the file is corrupted: download it again.',
+      ),
+    },
+    missingLibrary: {
+      title: l10n.t('etcd never ran: its program requires {0}, which the system lacks', quoted),
+      remedy: l10n.t('Use an official release of etcd, which requires no libraries, or a newer base image.'),
     },
     temporaryPort: {
       title: l10n.t('The temporary etcd that k3s or RKE2 starts cannot listen on {0}', quoted),

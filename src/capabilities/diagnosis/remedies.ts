@@ -5,12 +5,19 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { findRepeatedLoopback } from '#core/base/localAddresses';
 import { shellWord } from '#core/base/shellQuoting';
+import { listProfiles } from '#core/diagnosis/diagnose';
 import { type DiagnosedCluster, isOnlyVoter } from '#core/diagnosis/diagnosedCluster';
-import type { Finding } from '#core/diagnosis/finding';
-import { lossesOfData } from '#core/diagnosis/finding';
+import { type Finding, lossesOfData } from '#core/diagnosis/finding';
 import { findUnusedDatabases } from '#core/diagnosis/findingDetails';
 import { inferEndpoint, inferFlag, inferSetup } from '#core/diagnosis/inferSetup';
-import { initialClusterOf, type KnownMember, knownMemberId, memberFlag, peerUrlOf } from '#core/diagnosis/knownMember';
+import {
+  findLostAddress,
+  initialClusterOf,
+  type KnownMember,
+  knownMemberId,
+  memberFlag,
+  peerUrlOf,
+} from '#core/diagnosis/knownMember';
 import { distributionOf, distributions } from '#core/nodes/distributions';
 import { writeStepCommands } from '#core/nodes/nodeScript';
 import { type NodeSetup, setupPlaceholders } from '#core/nodes/nodeSetup';
@@ -19,6 +26,7 @@ import type { Rejoin } from '#core/nodes/planRejoin';
 import { hostOfUrl, peerPortOfUrl } from '#core/nodes/urlParts';
 import { firstNames, nameText, shortened } from '#report/messageText';
 import { directoriesOf } from './directorySection';
+import { type RepairRequest, writeRepairCommand } from './repair/repairCommand';
 
 export interface Remedy {
   /** What to do, in a sentence or two. */
@@ -30,6 +38,8 @@ export interface Remedy {
   readonly alternative?: { readonly condition: string; readonly steps: readonly NodeStep[] };
   /** What would lose data here. By default: any repair of the data, because it is intact. */
   readonly danger?: string;
+  /** True if a restore is one of several choices, or what the person has already decided on. */
+  readonly isChoice?: boolean;
   /** The plan of etcdscope that it leads to. */
   readonly plan?: 'members' | 'restore' | 'rebuild' | 'freeSpace';
 }
@@ -100,14 +110,34 @@ export function withTools(node: NodeSetup): readonly NodeStep[] {
 /** Returns the steps that change the settings of a member, after keeping a copy. The value null removes its flag. */
 export function changeFlags(node: NodeSetup, flags: NodeStep<'setFlags'>['flags']): readonly NodeStep[] {
   const change: NodeStep = { kind: 'setFlags', node, flags };
-  const copy = writeStepCommands(change) ? stepsOn(node, 'prepare') : [];
-  return Object.keys(flags).length > 0 ? [...copy, change, { kind: 'restart', node }] : [];
+  return Object.keys(flags).length > 0 ? [{ kind: 'prepare', node }, change, { kind: 'restart', node }] : [];
 }
 
 export function restorePlanCommand({ system, dataDirectory }: NodeSetup, file = 'BACKUP.db'): string {
   const isUnusual = system !== 'other' && dataDirectory !== distributions[system].dataDirectory;
   const directory = isUnusual ? ` --data-directory ${shellWord(dataDirectory)}` : '';
   return `etcdscope snapshot restore-plan ${file} --system ${system === 'other' ? 'SYSTEM' : system}${directory}`;
+}
+
+/** Returns the command that plans a repair on the nodes that were diagnosed, or else on placeholders. */
+export function writeRepairFor(cluster: DiagnosedCluster, request: Partial<RepairRequest>): string {
+  const machines = listProfiles({ cluster }).map(profile => ({ profile }));
+  const command = writeRepairCommand(machines, request);
+  return machines.length > 0 ? command : `${command} --ssh ${setupPlaceholders.host}`;
+}
+
+/** Returns what to do about some members if their remedy requires a quorum, and there is none. */
+export function adviseOnQuorum(cluster: DiagnosedCluster, members: readonly KnownMember[]): string {
+  const others = (cluster.voters ?? cluster.members).filter(each => !members.includes(each));
+  const down = others.filter(each => cluster.runStates.get(each) === 'down');
+  const first =
+    down.length > 0
+      ? l10n.t(
+          'FIRST bring back {0}, then diagnose again: the members can be changed only with a quorum.',
+          namesOfMembers(down),
+        )
+      : l10n.t('The members can be changed only with a quorum, and there is none.');
+  return `${first} ${l10n.t('Machines that are lost for good can be named with etcdscope repair --gone.')}`;
 }
 
 export const othersAreNewer = () =>
@@ -122,7 +152,8 @@ export function replace(
   const remedy = replaceOrRebuild(cluster, members, causes);
   const isEmptied = (member: KnownMember) =>
     causes.some(
-      ({ id, members: own }) => ['already-bootstrapped', 'raft-log-lost'].includes(id) && own.includes(member),
+      ({ id, members: own }) =>
+        ['already-bootstrapped', 'raft-log-lost', 'data-missing'].includes(id) && own.includes(member),
     );
   const unused = members
     .filter(isEmptied)
@@ -154,7 +185,7 @@ function replaceOrRebuild(
   const [member] = members;
   const node = inferSetup(cluster, member);
   const alone = member && isOnlyVoter(cluster, member);
-  const { voters = [], runStates, quorum } = cluster;
+  const { voters = [], quorum } = cluster;
   const intact = voters.filter(
     each => !causes.some(cause => lossesOfData.includes(cause.id) && cause.members.includes(each)),
   );
@@ -163,18 +194,14 @@ function replaceOrRebuild(
     alone === false &&
     (quorum === 'kept' || (quorum === 'unknown' && voters.length === 0) || intact.length > voters.length / 2)
   ) {
-    const remedies = {
-      kept: l10n.t('Replace the member. It gets a new copy of the data from the others.'),
-      unknown: l10n.t(
-        'If the other members have a quorum, replace this one. If not, diagnose their logs too, and change nothing yet.',
-      ),
-      lost: l10n.t(
-        'FIRST bring back {0}, whose data shows no fault. With a quorum, replace this member.',
-        namesOfMembers(intact.filter(each => runStates.get(each) === 'down')),
-      ),
-    };
+    // Without a quorum, the safety rules replace this remedy.
     return {
-      remedy: remedies[quorum],
+      remedy:
+        quorum === 'kept'
+          ? l10n.t('Replace the member. It gets a new copy of the data from the others.')
+          : l10n.t(
+              'If the other members have a quorum, replace this one. If not, diagnose their logs too, and change nothing yet.',
+            ),
       steps: members.flatMap(each => rejoin(cluster, each, 'listed')),
       ...(quorum === 'unknown' && {
         alternative: {
@@ -189,8 +216,11 @@ function replaceOrRebuild(
     };
   }
   const survivors = othersOf(cluster, member).filter(each => !members.includes(each) && each.runs.length > 0);
+  // If their files were read, the verdict says who has the newest data.
   const newest =
-    survivors.length > 0 ? l10n.t('The newest data is in the data directory of {0}.', namesOfMembers(survivors)) : '';
+    survivors.length > 0 && cluster.members.every(({ position }) => !position)
+      ? l10n.t('The newest data is probably in the data directory of {0}.', namesOfMembers(survivors))
+      : '';
   const given = inferFlag(cluster, member, 'data-dir')
     ? []
     : directoriesOf(cluster).map(({ name }) => name.replace(/^-/, './-'));
@@ -231,24 +261,53 @@ export function updatePeerUrl(cluster: DiagnosedCluster, member: KnownMember, no
   };
 }
 
-/** Returns the steps for a member that cannot listen at its former address. */
-export function moveToNewAddress(cluster: DiagnosedCluster, member: KnownMember, from: string): readonly NodeStep[] {
+/** Returns undefined if the node has several addresses, and the user has named it by none of them. */
+function findNewAddress({ node }: KnownMember): string | undefined {
+  const usable = node?.addresses.filter(address => isIPv4(address) && !address.startsWith('127.')) ?? [];
+  return usable.find(each => usable.length === 1 || node?.folder === `${each}/`);
+}
+
+/** A node also has the addresses of the others, as in /etc/hosts. */
+function listOtherMoves(
+  { members }: DiagnosedCluster,
+  own: KnownMember,
+): readonly (readonly [from: string, to: string])[] {
+  const moves = members.flatMap(member => {
+    const from = findLostAddress(member);
+    const to = findNewAddress(member);
+    return from && to ? [{ member, from, to }] : [];
+  });
+  // If one node has taken the address of another, one replacement would change the result of the other.
+  const isChained = moves.some(({ to }) => moves.some(({ from }) => from === to));
+  return isChained ? [] : moves.filter(({ member }) => member !== own).map(({ from, to }) => [from, to]);
+}
+
+/**
+ * Returns the steps for a member that cannot listen at its former address.
+ * @param updatesList False if there is no quorum for that.
+ */
+export function moveToNewAddress(
+  cluster: DiagnosedCluster,
+  member: KnownMember,
+  from: string,
+  updatesList: boolean,
+): readonly NodeStep[] {
   const former = inferSetup(cluster, member);
-  const { addresses = [], folder } = member.node ?? {};
-  const usable = addresses.filter(address => isIPv4(address) && !address.startsWith('127.'));
-  const address = usable.find(each => usable.length === 1 || folder === `${each}/`) ?? setupPlaceholders.address;
+  const address = findNewAddress(member) ?? setupPlaceholders.address;
   const move = (url: string) => url.replace(`//${from}:`, `//${address}:`);
   const node = { ...former, peerUrl: move(former.peerUrl), endpoint: move(former.endpoint) };
   const canIssue = distributionOf(node).certificates === 'oneByOne';
   const roles = canIssue ? (['server', 'peer', 'apiServer'] as const) : [];
-  return [
-    ...stepsOn(former, 'prepare', 'provideTools', 'keepCertificates'),
+  return presentItems<NodeStep>([
+    { kind: 'prepare', node: former },
+    { kind: 'requireAddress', node },
+    ...stepsOn(former, 'checkTools', 'provideTools', 'keepCertificates'),
     ...roles.map((role): NodeStep => ({ kind: 'issueCertificate', node, role })),
-    { kind: 'changeAddress', node, from },
+    { kind: 'changeAddress', node, from, others: listOtherMoves(cluster, member) },
     { kind: 'restart', node },
-    updatePeerUrl(cluster, member, node),
-    ...(canIssue ? stepsOn(node, 'restartKubernetes') : []),
-  ];
+    updatesList && updatePeerUrl(cluster, member, node),
+    canIssue && { kind: 'restartKubernetes', node },
+  ]);
 }
 
 /**

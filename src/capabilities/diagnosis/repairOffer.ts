@@ -15,6 +15,7 @@ import type { RepairRefusal } from '#core/repair/repairRefusal';
 import { shortened } from '#report/messageText';
 import { describeNodeStep } from '#report/nodeStepTexts';
 import { utcTimeText } from '../timeSpanTexts';
+import { describeRefusal } from './repair/describeRefusal';
 import { describeAction, listNames, type RepairRequest, writeRepairCommand } from './repair/repairCommand';
 
 export interface RepairOffer {
@@ -30,10 +31,15 @@ export interface RepairOffers {
   /** The headline if a repair is running or was interrupted. Other advice would then work against it. */
   readonly interruption?: string;
   readonly offers: readonly RepairOffer[];
+  /** Why a repair that would help cannot run, and what to do about that. */
+  readonly blocker?: readonly [sentence: string, detail: string] | undefined;
 }
 
 /** A person can have to name both what to remove and what to replace. */
 const maxDecisions = 3;
+
+/** No cause explains these refusals. */
+const blockers: readonly RepairRefusal['reason'][] = ['noSpace', 'manifestCopy', 'missingTool', 'unusableName'];
 
 export function findRepairOffers(diagnosis: Diagnosis): RepairOffers {
   const machines = listMachines(diagnosis);
@@ -59,6 +65,9 @@ export function findRepairOffers(diagnosis: Diagnosis): RepairOffers {
     const { actions, end } = planCourse(cluster, decisions);
     if (actions.length > (offers.at(-1)?.actions.length ?? 0)) {
       offers.push(offer(actions.map(describeAction).join('. '), decisions, actions, conditions.join(' ')));
+    }
+    if (end !== 'healthy' && blockers.includes(end.reason)) {
+      return { offers, blocker: describeRefusal(end, { machines, cluster }, decisions) };
     }
     if (end === 'healthy' || isKnownToBeOn(diagnosis, end)) {
       break;

@@ -90,7 +90,7 @@ describe('the diagnosis of recorded cases', () => {
     const ofEvents = printDiagnosis(await diagnoseTexts(renamed));
     assert.match(ofEvents, /systemctl stop etcd-events /);
     assert.doesNotMatch(ofEvents, /systemctl \S+ etcd /);
-    const logs = Object.entries(await filesOfCase('case-52')).filter(([file]) => isLog(file));
+    const logs = Object.entries(await filesOfCase('case-52')).filter(([file]) => file === 'node2/etcd.log');
     const report = printDiagnosis(await diagnoseTexts(Object.fromEntries(logs)));
     assert.match(report, /Replace UNIT_NAME everywhere first.*systemctl stop UNIT_NAME/s);
   });
@@ -104,10 +104,10 @@ describe('the diagnosis of recorded cases', () => {
   });
 
   it('takes the way back that loses nothing, and adds no member twice', async () => {
-    assert.match(await reportOf('case-52'), /FIRST bring back m3.*member remove/s);
+    assert.match(await reportOf('case-52'), /FIRST bring back m3/);
     assert.match(await reportOf('case-51'), /added as http:\/\/127\.0\.91\.22:2380, but starts as/);
     for (const name of ['case-51', 'case-52', 'case-54']) {
-      assert.doesNotMatch(await reportOf(name), name === 'case-52' ? /restore-plan/ : /member add/, name);
+      assert.doesNotMatch(await reportOf(name), /restore-plan|member add/, name);
     }
   });
 

@@ -20,6 +20,27 @@ async function failsScript(...lines: readonly string[]): Promise<boolean> {
 }
 
 describe('the diagnosis of what no rule knows', () => {
+  it('says that etcd never ran if its program cannot be executed, in each wrapper', async () => {
+    const lines = {
+      'exec /usr/local/bin/etcd: exec format error': /never ran: .* different processor architecture/,
+      'bash: ./etcd: cannot execute binary file: Exec format error': /never ran: .* different processor architecture/,
+      "/usr/local/bin/etcd: /lib/x86_64-linux-gnu/libc.so.6: version `GLIBC_2.34' not found (required by /usr/local/bin/etcd)":
+        /never ran: its program requires "GLIBC_2.34"/,
+    };
+    for (const [line, headline] of Object.entries(lines)) {
+      for (const [name, wrap] of Object.entries(logWrappers)) {
+        assert.match(await reportOf(wrap(line)), headline, name);
+        assert.ok(await failsScript(wrap(line)), name);
+      }
+    }
+  });
+
+  it('does not quote what a health check leaves in the log', async () => {
+    const error = "tls: client didn't provide a certificate";
+    const probe = json('warn', 'rejected connection on peer endpoint', { error });
+    assert.doesNotMatch(await reportOf(start('3.6.5'), probe, json('fatal', 'odd token')), /provide a certificate/);
+  });
+
   it('shows the text of an error at each level, in each format and wrapper, alone and before other lines', async () => {
     const error = 'the flux gauge is upside down';
     const later: LogEntry = { level: 'info', message: 'ready to serve client requests', caller: 'embed/serve.go:1' };

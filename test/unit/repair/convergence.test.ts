@@ -4,8 +4,8 @@ import { converge } from '#core/repair/converge';
 import { isRepairUnfinished } from '#core/repair/earlierRepair';
 import {
   followAdvice,
-  hasOwnWrites,
   isAction,
+  isDataDiscarded,
   isObservedHealthy,
   type NextStep,
   planCourse,
@@ -18,6 +18,7 @@ import { addUnseenMembers, planAction, planNewCluster } from '#core/repair/planR
 import type { RepairRefusal } from '#core/repair/repairRefusal';
 import { beginRepairRun, continueRepairRun, selectRemainingSteps, selectRepairSteps } from '#core/repair/runRepair';
 import { type Fault, faults, ModelCluster } from '#test/support/modelCluster';
+import { checkPrintedRemedies } from '#test/support/modelDiagnosis';
 import { seededRandom } from '#test/support/seededRandom';
 
 const allFaults = Object.keys(faults) as readonly Fault[];
@@ -109,7 +110,7 @@ class Operator {
       return 'interrupted';
     }
     const failed = failure && run.steps.find(({ step }) => step.kind === failure.output);
-    if (failed?.step.kind === 'checkSnapshot') {
+    if (failed?.step.kind === 'checkSpace') {
       return { reason: 'noSpace', names: action.targets.map(member => member.name) };
     }
     // A restored member that is cut off, or a further fault, shows only after the last change.
@@ -127,7 +128,7 @@ class Operator {
     const names = (members: RepairAction['targets']) => members.map(({ name }) => name);
     const touched = actions.flatMap(({ targets, gone }) => names([...targets, ...gone]));
     const discarded = actions.flatMap(
-      ({ targets, continues }) => continues?.plan.discards ?? names(targets.filter(hasOwnWrites)),
+      ({ targets, continues }) => continues?.plan.discards ?? names(targets.filter(isDataDiscarded)),
     );
     const before = structuredClone(model.members);
     const added: string[] = [];
@@ -139,9 +140,13 @@ class Operator {
         const { name, data: now, listing, isParked } = model.named(former.name);
         const isChanged = now !== former.data || listing !== former.listing || (isParked && !former.isParked);
         assert.ok(!isChanged || touched.includes(name), `${kind} has changed ${name}, which the plan does not name.`);
-        const isLost = now !== former.data && !['corrupted', 'none'].includes(former.data);
+        const isLost = now !== former.data && !['corrupted', 'cloned', 'none'].includes(former.data);
         assert.ok(!isLost || replacesAll || discarded.includes(name), `${kind} has discarded the data of ${name}.`);
       }
+      assert.ok(
+        !model.named(node.name).isUnmounted || !['stop', 'stageData'].includes(kind),
+        `${kind} lacks a volume.`,
+      );
       if (kind === 'addMember') {
         assert.ok(!added.includes(node.name), `${node.name} is replaced twice.`);
         added.push(node.name);
@@ -189,16 +194,22 @@ class Operator {
       case 'noData':
         this.decisions = { ...this.decisions, backup };
         break;
+      case 'unsharedWrites':
+        this.decisions = model.hasQuorum
+          ? { ...this.decisions, replace: [...this.decisions.replace, ...refusal.names] }
+          : { ...this.decisions, backup };
+        break;
       case 'notReplaceable':
         this.decisions = { ...this.decisions, replace: [] };
         break;
       case 'noSpace':
       case 'byHand':
       case 'obstacle':
+      case 'notMounted':
       case 'noMajority':
       case 'majorityIntact':
         for (const member of named) {
-          Object.assign(member, { hasSmallDisk: false, hasWrongSettings: false, isCutOff: false });
+          Object.assign(member, { hasSmallDisk: false, hasWrongSettings: false, isCutOff: false, isUnmounted: false });
           if (member.listing === 'learner' && member.hasStarted && model.hasQuorum) {
             member.listing = 'voter';
           }
@@ -253,6 +264,7 @@ describe('a repair, from any state and with an interruption after each step', ()
       for (const alarms of alarmsFor(chosen)) {
         await tryFaults(chosen, alarms);
       }
+      await checkPrintedRemedies(chosen);
     }
   }
 
@@ -297,6 +309,28 @@ describe('a repair, from any state and with an interruption after each step', ()
       assert.equal(operator.repairs, 1, chosen.join());
     }
   });
+
+  it('leaves the choice to the person if a member is ahead, and replaces one that only does not serve on request', () => {
+    const plan = (fault: Fault, replace: readonly string[]) => {
+      const { actions, end } = planCourse(new ModelCluster(['none', 'none', fault], []).observe(), {
+        gone: [],
+        replace,
+      });
+      const [action] = actions;
+      return action?.targets.filter(isDataDiscarded).map(({ name }) => name) ?? (end === 'healthy' ? end : end.reason);
+    };
+    assert.deepEqual([plan('ahead', []), plan('ahead', ['m3'])], ['unsharedWrites', ['m3']]);
+    assert.deepEqual([plan('cutOff', []), plan('cutOff', ['m3'])], ['byHand', ['m3']]);
+    assert.deepEqual([plan('unmounted', ['m3']), plan('wrongSettings', ['m3'])], ['notMounted', 'obstacle']);
+  });
+
+  it('prints safe remedies for a wrong identity, a member that is ahead, and a missing volume', async () => {
+    for (const fault of ['cloned', 'ahead', 'unmounted'] as const) {
+      for (const other of ['none', 'off', 'corrupted'] as const) {
+        await checkPrintedRemedies(['none', other, fault]);
+      }
+    }
+  }).timeout(60_000);
 
   it('stops if it finds more than the plan has named', async () => {
     const model = new ModelCluster(['expired', 'none', 'none'], []);

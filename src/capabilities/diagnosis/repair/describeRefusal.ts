@@ -14,7 +14,7 @@ import type { Survey } from './surveyNodes';
 /** Returns why a repair is refused, and what to do. Without the first, the headline of the diagnosis says it. */
 export function describeRefusal(
   { reason, names: all, subject: given = '', requiredBytes = 0 }: RepairRefusal,
-  { machines, cluster }: Survey,
+  { machines, cluster }: Pick<Survey, 'machines' | 'cluster'>,
   { from = '' }: RepairRequest,
 ): readonly [sentence: string, detail: string] {
   const names = listNames(all);
@@ -30,6 +30,39 @@ export function describeRefusal(
         l10n.t(
           'etcd would not work with new data either. Repair the settings, the certificates or the disk first, as described below.',
         ),
+      ];
+    case 'unsharedWrites':
+      return ['', l10n.t('Only you can decide which writes to keep. The choices are below.')];
+    case 'notMounted':
+      return [
+        l10n.t('The volume {1} is not mounted on {0}', names, subject),
+        l10n.t(
+          'It can have the data, and it would cover new data at the next boot. Stop etcd there, run {0}, and start etcd again.',
+          `mount ${shellWord(subject)}`,
+        ),
+      ];
+    case 'manifestCopy':
+      return [
+        l10n.t('The kubelet of {0} would run {1} while a repair has etcd stopped', names, subject),
+        l10n.t(
+          'Move that file out of its folder, and try again. On that node: {0}',
+          `mv -n ${shellWord(given)} /root/`,
+        ),
+      ];
+    case 'forceFlag':
+      return [
+        l10n.t('{0} has the flag --force-new-cluster, so its next start would remove the other members again', names),
+        l10n.t('Remove that flag as described below. Then run this again.'),
+      ];
+    case 'missingTool':
+      return [
+        l10n.t('A repair requires programs that {0} lacks: {1}', names, subject),
+        l10n.t('Its safety checks rely on them. Install the packages util-linux and coreutils there, and try again.'),
+      ];
+    case 'failedCheck':
+      return [
+        l10n.t('A check on {0} blocks the repair', names),
+        `${lastLines(given).join(' ')} ${l10n.t('Then run this again.')}`,
       ];
     case 'system':
       return [
@@ -116,9 +149,9 @@ export function describeRefusal(
       ];
     case 'notReplaceable':
       return [
-        l10n.t('Nothing shows that {0} has wrong data', names),
+        l10n.t('{0} can be healthy: it is defragmenting, or could not be asked', names),
         l10n.t(
-          '--replace is for a member that has different data, or was removed. Run this without it to see what this one requires.',
+          '--replace is for a member that is known not to serve. Run this without it to see what this one requires.',
         ),
       ];
     case 'noSpace':
@@ -171,7 +204,9 @@ export function describeRefusal(
     case 'majorityIntact':
       return [
         l10n.t('No quorum was seen, but a majority has its data: {0}', names),
-        l10n.t('Start these members, or repair the network between them. That loses nothing. Then run this again.'),
+        l10n.t(
+          'Bring these members back as the diagnosis below shows: usually, start them or repair the network between them. Then run this again.',
+        ),
       ];
     case 'noMajority':
       return [
@@ -242,4 +277,14 @@ export function describeRefusal(
     case 'readOnly':
       return [l10n.t("The connection '{0}' marks this cluster as read-only", names), ''];
   }
+}
+
+/** The lines of a failed step that are shown. */
+const maxLines = 4;
+
+/** Returns the end of what a step has printed. */
+export function lastLines(output: string): readonly string[] {
+  // etcdctl logs each failed call in JSON, and then prints its error.
+  const lines = output.split('\n').filter(line => line.trim() !== '' && line !== 'Waiting' && !line.startsWith('{'));
+  return [...new Set(lines.slice(-maxLines))].map(shortened);
 }

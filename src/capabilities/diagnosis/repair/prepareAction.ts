@@ -5,7 +5,7 @@
 
 import type { Peer } from '#core/nodes/nodeSetup';
 import type { NodeShell } from '#core/nodes/nodeShell';
-import { nameRun } from '#core/nodes/nodeStep';
+import { isPreflightStep, nameRun } from '#core/nodes/nodeStep';
 import { canCarryOutRepair } from '#core/repair/earlierRepair';
 import { askGoneMachine, type MachineAnswer } from '#core/repair/goneMachines';
 import { isObservedHealthy, type RepairAction, restoresBackup } from '#core/repair/nextAction';
@@ -65,8 +65,28 @@ export async function prepareAction(
   if (!canCarryOutRepair(prepared.run.plan)) {
     return refuseRepair('byHand');
   }
+  const failed = await tryChecks(session, prepared.run);
+  if (failed) {
+    return failed;
+  }
   const checked = await checkGone(session, prepared.run, given.gone);
   return 'reason' in checked ? checked : { ...prepared, ...checked };
+}
+
+/** Runs the checks of a run that only read, so that the plan does not promise what its own steps would refuse. */
+async function tryChecks(
+  { openShell }: NodeSession,
+  { plan, steps, nodes }: RepairRun,
+): Promise<RepairRefusal | undefined> {
+  const checks = steps.map(({ step }) => step).filter(isPreflightStep);
+  for (const step of new Map(checks.map(each => [`${each.kind} ${each.node.host}`, each])).values()) {
+    const host = nodes.get(step.node.host)?.host ?? step.node.host;
+    const { isSuccess, output } = await runNodeStep(step, plan.run, await openShell(host));
+    if (!isSuccess) {
+      return { ...refuseRepair('failedCheck', host), subject: output };
+    }
+  }
+  return undefined;
 }
 
 async function planRun(
@@ -134,6 +154,7 @@ async function checkGone(
   for (const { host } of survivors) {
     shells.push(await openShell(nodes.get(host)?.host ?? host));
   }
+  let failed: RepairRefusal | undefined;
   const ask = async (peer: Peer): Promise<MachineAnswer> => {
     const sshHosts = new Set([...words, ...access.hosts].filter(word => isNameOf(word, peer)));
     const [here, ...onSurvivors] = await Promise.all([
@@ -142,10 +163,21 @@ async function checkGone(
         runNodeStep({ ...step, peerUrls: [peer.peerUrl] }, plan.run, shells[index] as NodeShell),
       ),
     ]);
+    // A check that could not run has heard no answer.
+    const index = onSurvivors.findIndex(({ isSuccess, output }) => !isSuccess && !output.includes(' answers on port '));
+    if (index >= 0) {
+      failed = {
+        ...refuseRepair('failedCheck', survivors[index]?.host ?? ''),
+        subject: onSurvivors[index]?.output ?? '',
+      };
+    }
     return onSurvivors.every(({ isSuccess }) => isSuccess) ? here : 'answers';
   };
   const gone = plan.gone.filter(peer => checks[0]?.peerUrls.some(peerUrl => isSamePeer(peer, { ...peer, peerUrl })));
   const answers = await Promise.all(gone.map(ask));
+  if (failed) {
+    return failed;
+  }
   const answering = gone.filter((_, index) => answers[index] === 'answers');
   if (answering.length > 0) {
     return refuseRepair('notGone', ...answering.map(labelPeer));

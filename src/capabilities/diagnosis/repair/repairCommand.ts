@@ -17,7 +17,10 @@ export interface RepairRequest {
 }
 
 /** Returns the command that plans a repair on the machines that were reached. */
-export function writeRepairCommand(machines: readonly Machine[], request: Partial<RepairRequest>): string {
+export function writeRepairCommand(
+  machines: readonly Pick<Machine, 'profile'>[],
+  request: Partial<RepairRequest>,
+): string {
   const { gone = [], replace = [], from, undo, abandon } = request;
   const words = [
     'etcdscope repair',

@@ -13,8 +13,9 @@ import type { ChangeOutcome, Lines } from '../../clusterChange';
 import { describeCause } from '../describeCause';
 import { reasonText } from '../unreadSection';
 import type { FailedRun, RepairProposal, RepairResult } from './carryOutRepair';
+import { lastLines } from './describeRefusal';
 import { describeAction, listNames, type RepairRequest } from './repairCommand';
-import { goneWarning, keptFilesText, lastLines, quotaWarning, summarizeRefusal } from './repairView';
+import { goneWarning, keptFilesText, quotaWarning, summarizeRefusal } from './repairView';
 
 const asNote = (lines: Lines) => ['', ...lines.filter(Boolean)].join('\n  ');
 

@@ -1,6 +1,7 @@
 /** A repair as a report: its cause, what it loses, and its steps. */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '#core/base/collections';
 import type { Diagnosis } from '#core/diagnosis/diagnose';
 import { lossesOfData } from '#core/diagnosis/finding';
 import { areHashesCompared } from '#core/diagnosis/membership';
@@ -39,14 +40,12 @@ import { listSides, writeComparison } from '../competingData';
 import { describeCause, describeSymptom } from '../describeCause';
 import { diagnosisView } from '../diagnosisView';
 import { namesOfMembers } from '../remedies';
+import { describeComparison } from '../storedDataTexts';
 import type { RepairProposal } from './carryOutRepair';
 import { describeRefusal } from './describeRefusal';
 import type { PreparedAction } from './prepareAction';
 import { describeAction, listNames, type RepairRequest, writeRepairCommand } from './repairCommand';
 import type { Survey } from './surveyNodes';
-
-/** The lines of a failed step that are shown. */
-const maxLines = 4;
 
 export function asItems(lines: Lines): (readonly string[])[] {
   return lines.flatMap(line => (line ? [[line]] : []));
@@ -109,6 +108,9 @@ function namesServingMember(cluster: ObservedCluster, word: string): boolean {
 const explainedByDiagnosis: readonly RepairRefusal['reason'][] = [
   'byHand',
   'obstacle',
+  'unsharedWrites',
+  'notMounted',
+  'forceFlag',
   'authority',
   'system',
   'setting',
@@ -296,7 +298,15 @@ function listLosses({ survey, actions }: RepairProposal): readonly string[] {
   const losesNothing = !actions.some(
     ({ run: { plan } }) => plan.kind === 'space' || plan.kept || plan.discards?.length,
   );
-  return [losesNothing && l10n.t('No write is lost.'), ...lines, ...warnings].flatMap(line => line || []);
+  const unread = actions.flatMap(({ run }) => listSilenced(run.plan)).map(labelPeer);
+  const assurance =
+    unread.length > 0
+      ? l10n.t(
+          'The members that serve lose no write. Whether {0} has writes that they lack could not be checked.',
+          listNames(unread),
+        )
+      : l10n.t('No write is lost.');
+  return [losesNothing && assurance, ...lines, ...warnings].flatMap(line => line || []);
 }
 
 function listLossesOf({ cluster }: Survey, { action, run, data, repeats, notAsked = [] }: PreparedAction): Lines {
@@ -349,12 +359,25 @@ function listLossesOf({ cluster }: Survey, { action, run, data, repeats, notAske
       l10n.t(
         'The history: it is compacted, which is irreversible. The cluster gets a new ID, and a revision that is higher by billions, so that clients drop their caches.',
       ),
-    discards.length > 0 &&
-      l10n.t(
-        'Whatever only {0} has, such as what clients have written to it alone. The other members keep their data.',
-        listNames(discards),
-      ),
+    ...discards.map(host => describeDiscarded(host, cluster)),
   ];
+}
+
+function describeDiscarded(host: string, { members }: ObservedCluster): string {
+  const member = members.find(({ node }) => node?.setup.host === host);
+  const name = shortened(host);
+  return presentItems([
+    l10n.t(
+      'Whatever only {0} has, such as what clients have written to it alone. The other members keep their data.',
+      name,
+    ),
+    describeComparison(name, member?.position),
+    member &&
+      hasState(member, 'stopped', 'silent', 'cutOff') &&
+      l10n.t(
+        'Nothing shows that its data is the problem. If its network or its settings are, the new member fails too.',
+      ),
+  ]).join(' ');
 }
 
 export function goneWarning(plan: RepairPlan): string | undefined {
@@ -523,11 +546,4 @@ export function progressText({ steps }: RepairRun, index: number): string {
     ...numberTexts({ step: begun.length, steps: rows.length }),
     title: begun.at(-1)?.title ?? '',
   });
-}
-
-/** Returns the end of what a step has printed. */
-export function lastLines(output: string): readonly string[] {
-  // etcdctl logs each failed call in JSON, and then prints its error.
-  const lines = output.split('\n').filter(line => line.trim() !== '' && line !== 'Waiting' && !line.startsWith('{'));
-  return [...new Set(lines.slice(-maxLines))].map(shortened);
 }
