@@ -166,3 +166,8 @@ export function withSuggestion(sentence: string, meant: unknown): string {
 export function escapedHtml(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
+
+/** Returns the mark on the page of a feature that has not been used on production clusters yet. */
+export function experimentalText(): string {
+  return l10n.t('experimental');
+}

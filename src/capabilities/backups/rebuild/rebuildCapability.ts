@@ -25,7 +25,9 @@ const input = inputOf({
 
 export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof input>, Rebuilt, RebuildButton> = {
   title: l10n.t('Rebuild Snapshot'),
-  description: l10n.t('Writes a snapshot from what is left of a member and its backups, also for an earlier moment.'),
+  description: l10n.t(
+    'Experimental. Writes a snapshot from what is left of a member and its backups, also for an earlier moment.',
+  ),
   needs: 'survivingFiles',
   effect: 'writesFile',
   input,

@@ -12,7 +12,15 @@ import type { WalFileState } from '#core/snapshot/snapshotDescription';
 import type { PlainButton } from '#report/buttons';
 import { keyItems, maxNamed } from '#report/foundObjects';
 import { quoted } from '#report/keyInput';
-import { firstNames, keysText, nameText, numberText, numberTexts, shortened } from '#report/messageText';
+import {
+  experimentalText,
+  firstNames,
+  keysText,
+  nameText,
+  numberText,
+  numberTexts,
+  shortened,
+} from '#report/messageText';
 import {
   exportAction,
   offeredActions,
@@ -90,6 +98,7 @@ export function rebuildView(rebuilt: Rebuilt): ReportView<RebuildButton> {
     title: l10n.t('Rebuild Snapshot'),
     facts: presentItems([
       path ?? basename(sources[0] ?? ''),
+      experimentalText(),
       l10n.t('revision {0}', numberText(revision)),
       digest ? digestText(digest) : undefined,
     ]),

@@ -7,6 +7,7 @@ import { listIncomparableMembers } from '#core/diagnosis/membership';
 import { planCourse, predictActionEffect } from '#core/repair/nextAction';
 import { type RepairRefusal, refuseRepair } from '#core/repair/repairRefusal';
 import { continueRepairRun, type RepairRun, selectRepairSteps } from '#core/repair/runRepair';
+import { experimentalText } from '#report/messageText';
 import { describeDoubt } from '#report/protectionTexts';
 import type { ReportView } from '#report/reportView';
 import { type Capability, field, inputOf } from '../../capability';
@@ -43,7 +44,7 @@ const input = inputOf({
     ),
   ),
   replace: field.texts(
-    l10n.t('The members that get a new copy of the data, with commas: they have different data, or were removed.'),
+    l10n.t('The members that get a new copy of the data, with commas: they do not serve, or have different data.'),
   ),
   undo: field.flag(l10n.t('Takes an interrupted repair back, up to the point that its plan has named.')),
   abandon: field.flag(l10n.t('Gives an interrupted repair up. Deletes nothing, and lists what stays changed.')),
@@ -59,7 +60,7 @@ const title = l10n.t('Repair');
 export const repairCapability: Capability<'nodes', RepairInput, RepairChange, ChangeButton | RepairButton> = {
   title,
   description: l10n.t(
-    'Brings a broken etcd of kubeadm or systemd back: replaces a member, continues with the survivors, restores a backup, renews certificates, or frees space. Name all nodes with --ssh.',
+    'Experimental. Brings a broken etcd of kubeadm or systemd back: replaces a member, continues with the survivors, restores a backup, renews certificates, or frees space. Name all nodes with --ssh.',
   ),
   needs: 'nodes',
   effect: 'changes',
@@ -101,7 +102,7 @@ function withoutSteps(
     summary: [],
     plannedAt: Date.now(),
     isRefused: verdict.level === 'bad',
-    view: () => ({ title, facts: [hosts.join(', ')], verdict, sections, actions: planActions() }),
+    view: () => ({ title, facts: [hosts.join(', '), experimentalText()], verdict, sections, actions: planActions() }),
   };
 }
 
@@ -256,7 +257,7 @@ async function offer({ access }: NodeSession, survey: Survey, offered: Offer): P
     : offered.sections;
   const report: ReportView = {
     title,
-    facts: [access.hosts.join(', ')],
+    facts: [access.hosts.join(', '), experimentalText()],
     verdict: { level: textForLoss || doubt ? 'warning' : 'information', sentence: question, detail: '' },
     sections,
     actions: [],

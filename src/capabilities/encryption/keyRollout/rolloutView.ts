@@ -4,9 +4,8 @@ import type { KeyUse, KeyUseReport } from '#core/encryption/keyUse';
 import { keyText } from '#core/keyspace/keyText';
 import { buildTable } from '#report/buildTable';
 import { shortenedKey } from '#report/keyInput';
-import { andMore, nameText, numberText, numberTexts, shortened } from '#report/messageText';
-import type { ReportAction, ReportSection, ReportView } from '#report/reportView';
-import { offeredActions } from '#report/reportView';
+import { andMore, experimentalText, nameText, numberText, numberTexts, shortened } from '#report/messageText';
+import { offeredActions, type ReportAction, type ReportSection, type ReportView } from '#report/reportView';
 import {
   checkName,
   isWrittenByAll,
@@ -37,6 +36,7 @@ export function rolloutView(facts: RolloutFacts, words: RolloutWords): ReportVie
       name,
       shortened(file.path),
       facts.use && l10n.t('revision {revision}', { revision: numberText(facts.use.revision) }),
+      experimentalText(),
     ]),
     // Without a cluster, nothing shows how far the rollout is.
     ...(facts.use && { stages: stagesOf(steps) }),
