@@ -231,6 +231,7 @@ function createHost(
     openAtRest: async source => (isKeyless ? openAtRest(source) : host.atRestOf(source)),
     findAuditLog: source => host.auditLogOf(source, signal),
     openBackups: async () => undefined,
+    examineNodes: async () => undefined,
     readPipe: async () => undefined,
     askNewPassword: async () => undefined,
     createConcealer: source => new Concealer(source.etcdPrefixes),

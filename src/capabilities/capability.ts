@@ -73,6 +73,16 @@ export interface RunContext extends Pick<InspectionReadOptions, 'signal' | 'decr
   readonly openSource?: (name: string) => Promise<Source>;
   /** For the location of the backups in a connection. Agents get undefined. */
   readonly openBackups?: () => Promise<BackupAccess | undefined>;
+  /** Diagnoses the hosts of a connection that uses ssh. Returns undefined if the front end does not do that. */
+  readonly examineNodes?: (configuration: ConnectionConfiguration) => Promise<NodeFindings | undefined>;
+}
+
+/** What a diagnosis has found on the hosts of a connection. */
+export interface NodeFindings {
+  /** Its headlines for what keeps a member or an API server from serving, the gravest first. */
+  readonly faults: readonly string[];
+  /** False if a host could not be read. */
+  readonly isComplete: boolean;
 }
 
 /** Exists only in types. */
@@ -152,6 +162,8 @@ export interface Capability<
   readonly requiresLocalFile?: boolean;
   /** The capability that answers instead if all files are data directories. */
   readonly forDataDirectories?: 'diagnose';
+  /** The capability that answers instead on the command line, if `--ssh` reaches the nodes but no member. */
+  readonly forUnreachedNodes?: 'diagnose';
   /** True if its key can also be a type of objects, such as `svc`. */
   readonly takesDirectory?: boolean;
   /** True if it can work on a whole namespace, without a name. */
@@ -174,6 +186,7 @@ export function readOptions({
   openSource: _,
   atRest: _atRest,
   openBackups: _backups,
+  examineNodes: _nodes,
   ...options
 }: RunContext): InspectionReadOptions {
   return { ...options, onProgress: ({ inspected, total }) => progress?.(inspected / Math.max(1, total)) };

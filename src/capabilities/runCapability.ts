@@ -3,10 +3,11 @@
 import { EtcdscopeError, hasCode } from '#core/base/errors';
 import type { AuditLog } from '#core/kubernetes/auditLog';
 import type { Button } from '#report/buttons';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { longReplaySentence } from '#report/longReplaySentence';
 import { Answer } from './answer';
 import type { BackupAccess } from './backups/check/backupAccess';
-import type { Capability, Medium, RunnerContext, Sources } from './capability';
+import type { Capability, Medium, NodeFindings, RunnerContext, Sources } from './capability';
 import { Completeness, rangesOfInput } from './completeness';
 import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/shared/atRestValues';
@@ -36,6 +37,8 @@ export interface Host {
   findAuditLog(source: Source): Promise<AuditLog | undefined>;
   /** Returns undefined if the location of the backups in a connection must not be read. */
   openBackups(): Promise<BackupAccess | undefined>;
+  /** See `RunContext.examineNodes`. */
+  examineNodes(configuration: ConnectionConfiguration): Promise<NodeFindings | undefined>;
   /** Returns the standard input; undefined if there is none. */
   readPipe(maxBytes: number): Promise<Uint8Array | undefined>;
   /** Returns undefined if nobody can be asked. */
@@ -128,6 +131,7 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
     completeness,
     openSource: async (name: string) => use(await host.openSource(name)),
     openBackups: host.openBackups,
+    examineNodes: host.examineNodes,
     readPipe: host.readPipe,
     askNewPassword: host.askNewPassword,
     ...(source && (await openValues(capability, use(source), host))),

@@ -15,6 +15,7 @@ import { capabilities } from '#capabilities/index';
 import { type Opened, prepareRun } from '#capabilities/runCapability';
 import type { Source } from '#capabilities/source';
 import { bytesFromText } from '#core/base/bytes';
+import { hasCode, isEtcdscopeError } from '#core/base/errors';
 import { replacePrivateFile } from '#core/base/partialFiles';
 import { withProtectedOutputs } from '#core/base/protectedOutputs';
 import { isRemoteOrPipe, stdinPath } from '#core/base/remotePath';
@@ -288,7 +289,42 @@ async function run(capability: AnyCapability, invocation: Invocation): Promise<n
     return answer(capability, await collectDiagnostics(files, session), input, invocation);
   }
   const file = capability.needs === 'snapshot' ? await session.sources.plainSnapshot(files) : undefined;
-  return answer(capability, file ?? (await openSource(capability, invocation)), input, invocation);
+  try {
+    return await answer(capability, file ?? (await openSource(capability, invocation)), input, invocation);
+  } catch (error) {
+    if (!capability.forUnreachedNodes || !isFaultOfMembers(error, session.options.ssh ?? [])) {
+      throw error;
+    }
+    return diagnoseInstead(await capabilities[capability.forUnreachedNodes](), error, invocation);
+  }
+}
+
+/** Returns true if ssh can reach a node, but the members do not answer, or not as one cluster. */
+function isFaultOfMembers(error: unknown, hosts: readonly string[]): boolean {
+  if (!isEtcdscopeError(error) || hosts.length === 0) {
+    return false;
+  }
+  return error.code.startsWith('connection.tunnel')
+    ? error.facts.reason === 'otherCluster' || (error.code === 'connection.tunnelDown' && hosts.length > 1)
+    : /^(?:connection\.|tls\.|cluster\.noLeader|call\.timeout)/.test(error.code);
+}
+
+/**
+ * Prints a diagnosis that has found a fault, and returns its exit code.
+ * @param error Why no member could be asked. It is thrown again if the nodes show nothing, as with a bastion.
+ */
+async function diagnoseInstead(diagnosis: AnyCapability, error: unknown, invocation: Invocation): Promise<number> {
+  const { session, values } = invocation;
+  const host = createTerminalHost(session, { title: diagnosis.title, values, auditLogs: undefined });
+  const prepared = await prepareRun(diagnosis, await collectDiagnostics([], session), {}, host);
+  const found = await prepared.answer().catch((other: unknown) => {
+    throw hasCode(other, 'input.noDiagnostics') ? error : other;
+  });
+  if (found.report.verdict.level !== 'bad' && !found.report.hasFailed) {
+    throw error;
+  }
+  session.terminal.warn('The cluster could not be reached for this check, so its nodes were diagnosed instead.');
+  return printAnswer(diagnosis, found, invocation);
 }
 
 async function runOnNodes(

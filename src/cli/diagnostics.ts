@@ -3,10 +3,12 @@
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
-import type { RunContext, Sources } from '#capabilities/capability';
+import type { NodeFindings, RunContext, Sources } from '#capabilities/capability';
 import { presentItems } from '#core/base/collections';
 import { throwIfAborted } from '#core/base/errors';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { readLogin } from '#sources/etcdctl/givenCluster';
+import type { ProbeOptions } from '#sources/nodes/runProbe';
 import { passwordFor, readGivenForTunnel } from './etcdctlOptions';
 import type { Session } from './session';
 import { chooseContext, flagConnection, hasEndpoints, readEntries, settingsConnection } from './sourceOptions';
@@ -16,6 +18,13 @@ const load = () => import('#sources/diagnostics/index');
 
 export async function areDataDirectories(paths: readonly string[]): Promise<boolean> {
   return (await Promise.all(paths.map((await load()).isDataDirectory))).every(Boolean);
+}
+
+export async function examineNodes(
+  configuration: ConnectionConfiguration,
+  options: ProbeOptions,
+): Promise<NodeFindings> {
+  return (await load()).examineNodes(configuration, options);
 }
 
 export async function findAuditLog(paths: readonly string[], signal: AbortSignal): Promise<RunContext['auditLog']> {

@@ -1,5 +1,5 @@
 import type { Host } from '#capabilities/runCapability';
-import { findAuditLog } from './diagnostics';
+import { examineNodes, findAuditLog } from './diagnostics';
 import type { Session } from './session';
 import { type Terminal, UsageError } from './terminal';
 
@@ -15,7 +15,7 @@ interface CommandLine {
 /** Returns the host of the command line for `runCapability`. */
 export function createTerminalHost(session: Session, { title, values, auditLogs }: CommandLine): Host {
   const { terminal, signal, programs } = session;
-  // A health check limits its time for backups, so it cannot wait for a password.
+  // A health check limits its time for backups, and runs in scripts, so it asks for no further password.
   const sudo = { ...programs.sudo, ask: undefined };
   return {
     medium: 'terminal',
@@ -34,6 +34,8 @@ export function createTerminalHost(session: Session, { title, values, auditLogs 
     },
     findAuditLog: async () => auditLogs && findAuditLog(auditLogs, signal),
     openBackups: async () => (await import('#sources/backups/index')).openBackupAccess({ sudo }),
+    examineNodes: configuration =>
+      examineNodes(configuration, { programs: { ...programs, sudo, isUnattended: true }, signal }),
     readPipe: maxBytes => terminal.readPipe(maxBytes, signal),
     askNewPassword: user => askNewPassword(terminal, user),
     createConcealer: () => undefined,

@@ -13,6 +13,7 @@ export function createTestHost(host: Partial<Host> = {}): Host {
     openSource: async name => Promise.reject(new Error(`The test has no source ${name}.`)),
     openAtRest: nothing,
     findAuditLog: nothing,
+    examineNodes: async () => undefined,
     openBackups: nothing,
     readPipe: nothing,
     askNewPassword: nothing,

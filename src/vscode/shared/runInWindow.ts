@@ -52,6 +52,8 @@ export function createWindowHost(
     openAtRest: async () => atRest,
     findAuditLog: ({ configuration }) => findAuditLog(configuration.id, signal),
     // Most health checks run in the background, where a question of ssh would come as a surprise.
+    // A window repeats its health checks, and Diagnose is one click away.
+    examineNodes: async () => undefined,
     openBackups: async () => (await import('#sources/backups/index')).openBackupAccess({ isUnattended: true }),
     readPipe: async () => undefined,
     askNewPassword,

@@ -6,6 +6,7 @@ import type { HealthFacts } from '#core/health/healthFacts';
 import type { HealthReport } from '#core/health/healthReport';
 import { reusableKeyFacts } from '#core/health/kubernetesFacts';
 import type { ThresholdChanges } from '#core/health/thresholds';
+import { sshHosts } from '#report/connectionConfiguration';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { findBackupFacts } from './backupFacts';
 import { type HealthOutcome, healthExport } from './healthOutcome';
@@ -50,6 +51,7 @@ export const healthCapability: Capability<
   title: l10n.t('Run Health Check'),
   description: l10n.t('Checks all members, and says what needs attention and how to fix it.'),
   needs: 'cluster',
+  forUnreachedNodes: 'diagnose',
   effect: 'reads',
   input,
   run: async (source, { thresholds, only, isLight = false, earlier, keysFrom }, context) => {
@@ -64,15 +66,17 @@ export const healthCapability: Capability<
         reader = { ...copy, etcdPrefixes: source.etcdPrefixes };
       },
     });
-    const [objectProblems, backups] = await Promise.all([
+    const readsNodes = only !== 'security' && !store.isKine && sshHosts(configuration).length > 0;
+    const [objectProblems, backups, nodes] = await Promise.all([
       isLight || only === 'security' ? undefined : findObjectProblems({ ...source, reader }, collected, context),
       only === 'security'
         ? undefined
         : (keysFrom?.backups ?? findBackupFacts({ ...source, reader }, collected, context)),
+      readsNodes ? context.examineNodes?.(configuration) : undefined,
     ]);
     const ofKeys = objectProblems ? { objectProblems, durationMilliseconds: Date.now() - collected.takenAt } : reused;
     const facts = { ...collected, ...ofKeys, ...(backups && { backups }) };
-    return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, thresholds, only, earlier) };
+    return { kind: 'examined', configuration, facts, nodes, report: evaluateHealth(facts, thresholds, only, earlier) };
   },
   report: outcome => healthReport(outcome, { wording: { connections: { all: [outcome] } } }),
   formats: [jsonFormat(l10n.t('all facts and the result of each check'), healthExport)],

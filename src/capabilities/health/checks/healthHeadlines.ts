@@ -9,6 +9,7 @@ import type { HealthArea } from '#core/health/checkResult';
 import { alwaysThreatensService, areaOfCheck } from '#core/health/checkTraits';
 import { countStatuses } from '#core/health/evaluateHealth';
 import { isProblemStatus } from '#core/health/gradeStatus';
+import { sshHosts } from '#report/connectionConfiguration';
 import { firstNames } from '#report/messageText';
 import { goodIfSeen, type Verdict } from '#report/verdict';
 import type { HealthResult } from './healthOutcome';
@@ -28,12 +29,14 @@ export function healthHeadlines(result: HealthResult, views: readonly CheckView[
     ...views.filter(({ status }) => isProblemStatus(status)).map(({ id }) => id),
     ...result.report.notChecked,
   ];
-  const areas = new Set([...urgent.map(areaOfCheck), ...(Object.keys(verdicts) as HealthArea[])]);
+  const first: readonly HealthArea[] = result.nodes?.faults.length ? ['operation'] : [];
+  const areas = new Set([...first, ...urgent.map(areaOfCheck), ...(Object.keys(verdicts) as HealthArea[])]);
   const viewsOf = (area: HealthArea) => views.filter(({ id }) => areaOfCheck(id) === area);
   return new Map([...areas].map(area => [area, headlineOf(area, result, viewsOf(area))]));
 }
 
-function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: readonly CheckView[]): Verdict {
+function headlineOf(area: HealthArea, result: HealthResult, views: readonly CheckView[]): Verdict {
+  const { report, facts, nodes, configuration } = result;
   const status = report.verdicts[area];
   const server = facts.kine ? 'kine' : 'etcd';
   const [reason = '', ...others] = verdictReasons(views);
@@ -44,8 +47,10 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
   const emptyText = facts.members.some(({ hasOnlyV2Keys }) => hasOnlyV2Keys)
     ? l10n.t('No v3 keys. The v2 API is on and has keys, which etcdscope does not show.')
     : l10n.t('No key was ever written to this cluster. If it should have data, check --data-dir.');
+  const skipsNodes = area === 'operation' && !facts.kine && sshHosts(configuration).length > 0 && !nodes?.isComplete;
   const detail = presentItems([
     isNew && emptyText,
+    skipsNodes && l10n.t('Not all nodes were examined: Diagnose does that.'),
     names.length > 0 && l10n.t('Not checked: {names}.', { names: firstNames(names, maxNamedChecks) }),
     // A gateway that is off can be intended, or be the reason for this check.
     ...views
@@ -59,6 +64,11 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
   ]).join(' ');
   const labeled = (sentence: string) =>
     area === 'security' ? l10n.t('Security and versions: {0}', sentence) : sentence;
+  const [fault] = area === 'operation' ? (nodes?.faults ?? []) : [];
+  if (fault) {
+    // The members show what follows from a fault, and the nodes show its cause.
+    return { level: 'bad', sentence: fault, detail: isProblemStatus(status) ? `${reason}. ${detail}` : detail };
+  }
   if (isProblemStatus(status)) {
     const isServing = views.every(
       view => view.status === 'ok' || !alwaysThreatensService(view.id) || view.id === 'hashKv',

@@ -4,6 +4,7 @@ import type { HealthFacts } from '#core/health/healthFacts';
 import type { HealthReport } from '#core/health/healthReport';
 import { isDown } from '#core/health/quorum';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { NodeFindings } from '../../capability';
 
 interface Checked {
   /** True if earlier checks found Kubernetes objects; undefined if none of them could read the keyspace. */
@@ -16,6 +17,8 @@ export interface HealthResult extends Checked {
   readonly configuration: ConnectionConfiguration;
   readonly facts: HealthFacts;
   readonly report: HealthReport;
+  /** Undefined unless the hosts of a connection with ssh were diagnosed. */
+  readonly nodes?: NodeFindings | undefined;
 }
 
 /** The outcome of a check that could not reach any member. */
@@ -78,7 +81,7 @@ export function healthExport(outcome: HealthOutcome): object {
   const { name, endpoints } = outcome.configuration;
   const found =
     outcome.kind === 'examined'
-      ? { report: outcome.report, facts: outcome.facts }
+      ? { report: outcome.report, facts: outcome.facts, nodes: outcome.nodes }
       : { unreached: { code: outcome.error.code, facts: outcome.error.facts, takenAt: outcome.takenAt } };
   return { connection: { name, endpoints }, ...found };
 }

@@ -32,6 +32,7 @@ import {
 import { clusterText, linkText, outdatedText } from './healthVerdict';
 import { type CheckView, checkViews, type MemberView, type Wording } from './healthView';
 import { absentMembers, codes, memberSection } from './memberTable';
+import { isOnKubernetesNodes, writeOwnCommand } from './ownCommands';
 import type { AdviceAction, CheckItem } from './texts/checkText';
 import { inspectProcesses } from './texts/operatorCommands';
 
@@ -109,12 +110,27 @@ function examined(result: HealthResult, { wording }: ReportOptions): Content {
     // As Diagnose and Repair do, although the cluster still works.
     hasFailed: report.verdicts.operation !== undefined && hasUnhealthyMember(facts),
     sections: presentItems([
+      nodeSection(result),
       ...findingSection(result, views),
       !facts.kine && memberSection(result, wording),
       ...noteSection(views),
       ...unknownSection(views),
       ...passedSection(result, views),
     ]),
+  };
+}
+
+function nodeSection(result: HealthResult): ReportSection | undefined {
+  const faults = result.nodes?.faults ?? [];
+  if (faults.length === 0) {
+    return undefined;
+  }
+  return {
+    title: l10n.t('On the Nodes'),
+    text: [l10n.t('Begin with the diagnosis, which shows the evidence and what to do.')],
+    // The headline has a single fault.
+    items: faults.length > 1 ? shortList(faults.map(fault => [fault])) : [],
+    commands: [writeOwnCommand(result, ['diagnose'])],
   };
 }
 
@@ -125,7 +141,7 @@ function findingSection({ facts }: HealthResult, views: readonly CheckView[]): r
   const findings = urgent.map(({ status, found, limit, why, advice, ...view }, index): ReportFinding => {
     const named = [...membersOf(view).map(memberLine), ...view.items.map(itemLine)];
     // Identical commands are listed once.
-    const commandsToShow = (advice.commands ?? []).filter(command => !shown.has(command));
+    const commandsToShow = [...new Set(advice.commands)].filter(command => !shown.has(command));
     for (const command of commandsToShow) {
       shown.add(command);
     }
@@ -276,7 +292,9 @@ function unreached(outcome: Unreached, { wording }: ReportOptions): Content {
         ],
         commands: [
           [
-            etcdctlCommand(['endpoint', 'health', '-w', 'table'], configuration),
+            isOnKubernetesNodes(outcome)
+              ? 'etcdscope diagnose'
+              : etcdctlCommand(['endpoint', 'health', '-w', 'table'], configuration),
             ...inspectProcesses(storesKubernetes(outcome)),
           ].join('\n'),
         ],

@@ -21,6 +21,7 @@ import { rootOnlyText } from '#report/rootOnlyText';
 import { withoutPeriod } from '#report/sentences';
 import { levelOfStatus, levelRanks } from '#report/verdictLevels';
 import { type HealthResult, storesKubernetes } from './healthOutcome';
+import { isOnKubernetesNodes, translateEtcdctl, writeOwnCommand } from './ownCommands';
 import { checkTexts } from './texts/allCheckTexts';
 import type { Advice, AdviceAction, Alert, CheckItem, CheckText, CheckTexts, Cluster } from './texts/checkText';
 import { limitText, quantityText } from './texts/measureText';
@@ -214,9 +215,16 @@ function clusterOf(result: HealthResult): Cluster {
   const own = facts.configuredEndpoints.filter(endpoint => reached.includes(endpoint));
   // A command for the whole cluster needs an endpoint that responds, even if it is not one of the connection.
   const [responding] = [own, reached].filter(({ length }) => length > 0);
+  const usesOwnCommands = isOnKubernetesNodes(result);
   return {
-    etcdctl: (args, endpoint) =>
-      etcdctlCommand(args, configuration, endpoint === undefined ? responding : endpoint.split(',')),
+    etcdctl: (args, endpoint) => {
+      if (!usesOwnCommands) {
+        return etcdctlCommand(args, configuration, endpoint === undefined ? responding : endpoint.split(','));
+      }
+      const member = facts.members.find(each => endpoint !== undefined && each.endpoint === endpoint);
+      return writeOwnCommand(result, translateEtcdctl(args, member?.id.toString(16)));
+    },
+    usesOwnCommands,
     addresses: addressesOf(facts.configuredEndpoints, facts),
     members: facts.members.flatMap(({ id, endpoint, isLearner }) =>
       endpoint === undefined || isLearner ? [] : [{ memberId: id.toString(16), endpoint }],

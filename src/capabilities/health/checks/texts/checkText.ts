@@ -52,6 +52,8 @@ export interface Cluster {
   readonly statusOf: (id: CheckId) => CheckStatus;
   /** Hexadecimal member id. */
   readonly leader?: string;
+  /** True if `etcdctl` returns the command of etcdscope that does the same. */
+  readonly usesOwnCommands: boolean;
   /** True if etcdctl asks for a password. */
   readonly asksForPassword: boolean;
   /** True if etcdctl runs in PowerShell. Behind a tunnel, it runs on a node instead. */

@@ -218,13 +218,23 @@ function spaceItems(largest: readonly SpaceUse[] = []): readonly CheckItem[] {
  * Returns commands that compact to the revision that is current when they run. An older revision would keep everything
  * that was deleted since then. See etcd's documentation, "Maintenance: Space quota".
  */
-function compact({ etcdctl, members, leader, asksForPassword, isForPowerShell }: Cluster): readonly string[] {
+function compact({
+  etcdctl,
+  members,
+  leader,
+  asksForPassword,
+  isForPowerShell,
+  usesOwnCommands,
+}: Cluster): readonly string[] {
   const member = members.find(({ memberId }) => memberId === leader) ?? members[0];
   if (member === undefined) {
     return [];
   }
   const status = etcdctl(['endpoint', 'status', '-w', 'json'], member.endpoint);
   const compaction = etcdctl([patient, 'compact', '--physical']);
+  if (usesOwnCommands) {
+    return [compaction];
+  }
   if (isForPowerShell) {
     // PowerShell cannot show a password prompt that goes into a pipe.
     return asksForPassword
