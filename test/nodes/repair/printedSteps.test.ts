@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ReportView } from '#report/reportView';
 import { eventually } from '#test/support/eventually';
+import { createOperator, type NodeOperator } from '#test/support/nodes/nodeOperator';
 import {
   allHosts,
   etcdctl,
@@ -11,23 +12,17 @@ import {
   untilKubectlWrites,
   whileDown,
 } from '#test/support/nodes/stagedFaults';
-import { type NodeName, type Nodes, startNodes } from '#test/support/nodes/startNodes';
+import { type Nodes, startNodes } from '#test/support/nodes/startNodes';
 import { orSkip } from '#test/support/reach/debianPrograms';
 
 describe('the printed steps on real nodes, which have no etcdctl', () => {
   let nodes: Nodes;
+  let paste: NodeOperator['paste'];
   before(async function () {
     nodes = await orSkip(this, startNodes());
+    ({ paste } = createOperator(nodes));
   });
   after(() => nodes?.stop());
-
-  /** Runs each block on the machine that its first line names, in a shell without `-e`. */
-  async function paste(blocks: readonly string[]): Promise<void> {
-    for (const block of blocks) {
-      const number = /^# On (?:cp|10\.77\.0\.1)(\d)/.exec(block)?.[1];
-      await nodes.on(number ? (`cp${number}` as NodeName) : 'desk', `set +e\n${block}`);
-    }
-  }
 
   async function cure(cause: string, hosts = '--ssh cp1'): Promise<void> {
     const diagnose = async () => JSON.parse(await nodes.on('desk', `etcdscope diagnose ${hosts} -o json || true`));

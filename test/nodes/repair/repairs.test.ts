@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { appendFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createOperator, type NodeOperator, refused, repaired } from '#test/support/nodes/nodeOperator';
 import {
   allHosts,
   changeValue,
@@ -18,13 +19,10 @@ import {
   untilKubectlWrites,
   whileDown,
 } from '#test/support/nodes/stagedFaults';
-import { type NodeName, type Nodes, startNodes } from '#test/support/nodes/startNodes';
+import { type Nodes, startNodes } from '#test/support/nodes/startNodes';
 import { orSkip } from '#test/support/reach/debianPrograms';
-import { repositoryRoot } from '#test/support/repositoryRoot';
 
 const members = ['cp1', 'cp2', 'cp3'] as const;
-const repaired = /✓ Repaired: the members agree, a write succeeds, and kubectl works.*exit 0$/s;
-const refused = (reason: string) => new RegExp(`${reason}.*exit 2$`, 's');
 const startUnit =
   'flock /var/lib/etcdscope/lock rm -f /etc/systemd/system/etcd.service.d/*stopped*; systemctl daemon-reload; systemctl start --no-block etcd';
 const restoreAlone = 'rm -r /var/lib/etcd; /share/etcdutl snapshot restore /root/own.db --data-dir /var/lib/etcd';
@@ -32,42 +30,27 @@ const restoreAlone = 'rm -r /var/lib/etcd; /share/etcdutl snapshot restore /root
 describe('etcdscope repair on real nodes', function () {
   this.timeout(1_200_000);
   let nodes: Nodes;
+  let repair: NodeOperator['repair'];
+  let interrupt: NodeOperator['interrupt'];
   before(async function () {
     nodes = await orSkip(this, startNodes());
+    ({ repair, interrupt } = createOperator(nodes));
   });
   after(() => nodes?.stop());
 
   const onAll = (commands: string) => Promise.all(members.map(node => nodes.on(node, commands)));
   const listNamespaces = () => nodes.on('desk', 'kubectl get namespaces');
 
-  /** Checks its output, which ends with the exit code. */
-  async function repair(args: string, expected: RegExp, node: NodeName = 'desk'): Promise<void> {
-    const startedAt = Date.now();
-    const output = (await nodes.on(node, `set +e; etcdscope repair ${args} 2>&1; echo exit $?`)).trim();
-    await appendFile(
-      join(repositoryRoot, 'test-results/nodeRepairs.txt'),
-      `### ${args}: ${Date.now() - startedAt} ms\n${output}\n`,
-    );
-    assert.match(output, expected);
-  }
-
-  /** Kills a repair when a step has begun. @param condition A command on the desk that must also succeed. */
-  async function interrupt(args: string, step: string, condition = 'true'): Promise<void> {
-    await nodes.on(
-      'desk',
-      // It reads from a pipe, because several steps can pass between two looks into a file.
-      `rm -f /tmp/steps; mkfifo /tmp/steps; etcdscope repair ${args} &>/tmp/steps &
-      exec 3</tmp/steps; line=
-      until [[ $line == *'Step '*'${step}'* ]]; do read -r -u 3 line || exit 1; echo "$line"; done
-      until ${condition}; do kill -0 $! || exit 1; sleep 0.1; done; kill -9 $!`,
-    );
-  }
-
   it('leaves a healthy cluster alone, replaces members, and continues with a survivor', async () => {
     await nodes.reset(3);
     await nodes.on('cp1', `until ${etcdctl} endpoint health --cluster; do sleep 1; done`);
     await repair(`${allHosts} --yes`, /Nothing to repair.*exit 0$/s);
     await repair('--ssh cp1 --gone cp3 --yes --confirm cp1', refused('cp3 still answers'));
+    // If cp3 were the leader, this would also cut cp1 off.
+    await nodes.on(
+      'cp3',
+      `! ${etcdctl} endpoint status | grep -qw true || ${etcdctl} move-leader $(${etcdctl} member list | grep -w cp2 | cut -d, -f1)`,
+    );
     await nodes.on('cp1', 'ip route add unreachable 10.77.0.13');
     await repair('--ssh cp1 --gone stranger@cp3 --yes --confirm cp1', refused('cp3 still answers'));
     await nodes.on('cp1', 'ip route del unreachable 10.77.0.13');

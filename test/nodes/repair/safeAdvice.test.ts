@@ -1,0 +1,247 @@
+import assert from 'node:assert/strict';
+import { appendFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { eventually } from '#test/support/eventually';
+import { createOperator, type NodeOperator, refused, repaired } from '#test/support/nodes/nodeOperator';
+import {
+  allHosts,
+  corruptDatabase,
+  etcdctl,
+  killEtcd,
+  kubeletPatience,
+  manifest,
+  untilKubectlWrites,
+  whileDown,
+} from '#test/support/nodes/stagedFaults';
+import { type NodeName, type Nodes, startNodes } from '#test/support/nodes/startNodes';
+import { installToolSet } from '#test/support/nodes/toolSets';
+import { orSkip } from '#test/support/reach/debianPrograms';
+import { repositoryRoot } from '#test/support/repositoryRoot';
+
+const members = ['cp1', 'cp2', 'cp3'] as const;
+const stopEtcd = `systemctl stop kubelet; ${killEtcd}`;
+const untilAllServe = `timeout 120 sh -c 'until ${etcdctl} endpoint health --cluster; do sleep 1; done'`;
+
+describe('the advice on real nodes, followed as it is printed', function () {
+  this.timeout(1_200_000);
+  let nodes: Nodes;
+  let repair: NodeOperator['repair'];
+  let paste: NodeOperator['paste'];
+  let interrupt: NodeOperator['interrupt'];
+  before(async function () {
+    nodes = await orSkip(this, startNodes());
+    ({ repair, paste, interrupt } = createOperator(nodes));
+  });
+  beforeEach(async () => {
+    await nodes.reset(3);
+    await nodes.on('cp1', untilAllServe);
+  });
+  after(() => nodes?.stop());
+
+  const run = (line: string) => nodes.on('desk', `set +e; cd /root; etcdscope ${line} 2>&1; echo exit $?`);
+  const onEach = (names: readonly NodeName[], commands: string) =>
+    Promise.all(names.map(name => nodes.on(name, commands)));
+
+  /** Waits until the first cause is this one, and returns its commands with the whole report. */
+  async function expectCause(expected: string, hosts = allHosts): Promise<{ commands: string[]; report: string }> {
+    let report = '';
+    try {
+      return await eventually(
+        expected,
+        async () => {
+          report = await run(`diagnose ${hosts}`);
+          const [first] = JSON.parse(await nodes.on('desk', `etcdscope diagnose ${hosts} -o json || true`)).causes;
+          assert.equal(`${first?.id} ${first?.members.toSorted()}`, expected);
+          report = await run(`diagnose ${hosts}`);
+          return { commands: first.commands, report };
+        },
+        kubeletPatience,
+      );
+    } finally {
+      await appendFile(join(repositoryRoot, 'test-results/nodeAdvice.txt'), `### ${expected}\n${report}\n`);
+    }
+  }
+
+  it('replaces a clone, after the copy of its manifest is gone, and mounts a volume', async () => {
+    await nodes.on('cp2', whileDown('tar -C /var/lib/etcd -cf /share/clone.tar member'));
+    await nodes.on('cp1', untilAllServe);
+    await nodes.on(
+      'cp3',
+      whileDown(
+        `rm -r /var/lib/etcd/member; tar -C /var/lib/etcd -xf /share/clone.tar; cp ${manifest} ${manifest}.backup`,
+      ),
+    );
+    const { report } = await expectCause('data-of-other-member cp3');
+    assert.match(report, /cp3 has the data of cp2.*What Blocks a Repair.*etcd\.yaml\.backup/s);
+    assert.doesNotMatch(report, /restore-plan|Restore again/);
+    await repair(`${allHosts} --yes`, refused('etcd.yaml.backup.*Nothing was changed'));
+    await nodes.on('cp3', `mv ${manifest}.backup /var/tmp`);
+    await repair(`${allHosts} --yes`, repaired);
+
+    const line = '/var/volume /var/lib/etcd none bind,nofail 0 0';
+    await nodes.on('cp3', whileDown(`mv /var/lib/etcd /var/volume; mkdir /var/lib/etcd; echo '${line}' >>/etc/fstab`));
+    const { commands } = await expectCause('volume-not-mounted cp3');
+    await repair(`${allHosts} --yes`, refused('is not mounted.*mount /var/lib/etcd'));
+    await repair(`${allHosts} --replace cp3 --yes --confirm cp3`, refused('/var/lib/etcd is not mounted on cp3'));
+    await paste(commands);
+    await nodes.on('cp1', untilAllServe);
+  });
+
+  it('offers both sides if the majority has lost writes, and keeps the one that is chosen', async () => {
+    for (const name of ['cp2', 'cp3'] as const) {
+      await nodes.on(name, whileDown('cp -a /var/lib/etcd/member /root/old'));
+      await nodes.on('cp1', untilAllServe);
+    }
+    await nodes.on(
+      'cp1',
+      `${untilKubectlWrites}; kubectl create namespace later; for n in $(seq 300); do ${etcdctl} put /a $n; done`,
+    );
+    await onEach(members, stopEtcd);
+    await onEach(['cp2', 'cp3'], 'rm -r /var/lib/etcd/member; mv /root/old /var/lib/etcd/member');
+    assert.match(await run(`diagnose ${allHosts}`), /The newest data that was found is on cp1/);
+    await onEach(['cp2', 'cp3'], 'systemctl start kubelet');
+    await nodes.on('cp2', `until ${etcdctl} get /a; do sleep 1; done`);
+    await nodes.on('cp1', 'systemctl start kubelet');
+    await expectCause('ahead-of-majority cp1');
+    await nodes.on('cp2', `${etcdctl} put /own write`);
+    const { commands } = await expectCause('histories-diverged cp1');
+    await repair(`${allHosts} --yes --confirm cp1`, refused('Only you can decide.*--replace cp1.*--from cp1-'));
+    await repair(
+      `${allHosts} --replace cp1 --yes`,
+      refused('Each side has writes that the other lacks.*--confirm=cp1'),
+    );
+    await nodes.on('desk', `set +e; cd /root\n${commands[0]}\ntrue`);
+    await repair(`${allHosts} --from /root/cp1-*.tar.gz --yes --confirm cp1`, repaired);
+    assert.match(await nodes.on('desk', 'kubectl get namespaces'), /later/);
+  });
+
+  it('finds the newest data in directories that the manifests no longer name', async () => {
+    await nodes.on('cp1', stopEtcd);
+    await nodes.on('cp2', `until ${etcdctl} put /later 1; do sleep 1; done; sleep 1`);
+    await onEach(['cp2', 'cp3'], stopEtcd);
+    await onEach(
+      ['cp2', 'cp3'],
+      `sed -i 's#path: /var/lib/etcd$#path: /srv/empty#' ${manifest}; systemctl start kubelet`,
+    );
+    const { report } = await expectCause('newest-data-unused cp2,cp3');
+    assert.match(report, /cp2 is set to use \/srv\/empty\/member, while \/var\/lib\/etcd\/member is at revision/);
+    await repair(`${allHosts} --yes --confirm cp1`, refused('etcd on cp2, cp3 does not use the directory'));
+    await onEach(['cp2', 'cp3'], whileDown('mv /var/lib/etcd/member /root/given-up'));
+    await expectCause('data-missing cp2,cp3');
+    await nodes.on('cp2', 'mv /root/given-up /var/lib/etcd/member.bak');
+    await expectCause('newest-data-unused cp2');
+
+    // Against the advice, the empty members join the one with older data.
+    await nodes.on('cp1', `systemctl start kubelet`);
+    await onEach(['cp2', 'cp3'], 'systemctl restart kubelet');
+    const warning = /cp2 has an unused copy of the data with writes that the cluster lacks/;
+    await eventually(
+      'the warning',
+      async () => assert.match(await run(`diagnose ${allHosts}`), warning),
+      kubeletPatience,
+    );
+  });
+
+  it('does not take exchanged data directories for new addresses', async () => {
+    await onEach(members, stopEtcd);
+    await onEach(['cp2', 'cp3'], 'tar -C /var/lib/etcd -cf /share/$(uname -n).tar member; rm -r /var/lib/etcd/member');
+    await nodes.on('cp2', 'tar -C /var/lib/etcd -xf /share/cp3.tar; systemctl start kubelet');
+    await nodes.on('cp3', 'tar -C /var/lib/etcd -xf /share/cp2.tar; systemctl start kubelet');
+    await expectCause('data-exchanged cp2,cp3');
+    await repair(`${allHosts} --yes --confirm cp1`, refused("each other's member IDs"));
+  });
+
+  it('moves all nodes to new addresses', async () => {
+    await nodes.on('desk', 'kubectl create namespace last');
+    await onEach(members, stopEtcd);
+    await onEach(
+      members,
+      'n=$(uname -n | cut -c3); ip address del 10.77.0.1$n/24 dev eth0; ip address add 10.77.0.2$n/24 dev eth0; systemctl start kubelet',
+    );
+    await nodes.on('desk', String.raw`sed -i -E 's/^10.77.0.1([1-3]) /10.77.0.2\1 /' /etc/hosts`);
+    const moves = await expectCause('address-changed cp1,cp2,cp3');
+    assert.doesNotMatch(moves.commands.join(), /member update/);
+    await paste(moves.commands);
+    const { commands } = await eventually(
+      'the advice to restore',
+      async () => {
+        const found = await expectCause('address-changed cp1,cp2,cp3');
+        assert.match(found.commands.join(), /--from/);
+        return found;
+      },
+      kubeletPatience,
+    );
+    await nodes.on('desk', `set +e; cd /root\n${commands[0]}\ntrue`);
+    await repair(`${allHosts} --from /root/cp?-*.tar.gz --yes --confirm cp1`, repaired);
+    assert.match(await nodes.on('desk', 'kubectl get namespaces'), /last/);
+  });
+
+  it('ends a health check with the fault that a diagnosis finds', async () => {
+    const expectHealth = async (pattern: RegExp) => {
+      const report = await run(`health ${allHosts} --only operation`);
+      assert.match(report, new RegExp(`\\n\\n✕ [^\\n]*${pattern.source}.*exit 1\\n$`, 's'));
+      assert.doesNotMatch(report, /sudo etcdctl/);
+    };
+    const apiServer = manifest.replace('etcd', 'kube-apiserver');
+    await nodes.on('cp1', `cp ${apiServer} /var/tmp/good; sed -i 's/:2379/:2397/' ${apiServer}`);
+    await expectCause('api-server-setting cp1');
+    await expectHealth(/wrong --etcd-servers/);
+    await nodes.on('cp1', `cp /var/tmp/good ${apiServer}`);
+
+    await nodes.on('cp2', `systemctl stop containerd; ${killEtcd}`);
+    const { report } = await expectCause('service-stopped cp2');
+    assert.match(report, /the unit containerd is not active/);
+    assert.doesNotMatch(await run(`diagnose ${allHosts} --all`), /didn't provide a certificate/);
+    await expectHealth(/containerd/);
+    await nodes.on('cp2', 'systemctl start containerd; systemctl restart kubelet');
+    await nodes.on('cp1', untilAllServe);
+
+    await nodes.on('cp1', whileDown(`sed -i '/- --data-dir/a\\    - --force-new-cluster' ${manifest}`));
+    const { commands } = await expectCause('forced-new-cluster cp1');
+    await expectHealth(/--force-new-cluster/);
+    await repair(`${allHosts} --replace cp2,cp3 --yes --confirm cp2-cp3`, refused('has the flag --force-new-cluster'));
+    await paste(commands);
+    await eventually(
+      'the offer',
+      async () => assert.match(await run(`diagnose ${allHosts}`), /--replace cp2,cp3/),
+      kubeletPatience,
+    );
+    await repair(`${allHosts} --replace cp2,cp3 --yes --confirm cp2-cp3`, repaired);
+  });
+
+  it('does not finish an interrupted restore over writes of the last seconds', async () => {
+    await nodes.on('desk', 'etcdscope snapshot save /root/backup.db --ssh cp1');
+    const hasStopped =
+      '[ "$(ssh cp3 sudo grep -c stopped- /var/lib/etcdscope/journal)" -gt 0 ] && ! ssh cp2 pgrep -x etcd';
+    await interrupt(`${allHosts} --from /root/backup.db --yes --confirm cp1`, 'Stop etcd', hasStopped);
+    const parked = '/etc/kubernetes/stopped/etcd.yaml';
+    await onEach(
+      members,
+      `flock /var/lib/etcdscope/lock true; [ ! -e ${parked} ] || mv ${parked} ${manifest}; systemctl restart kubelet`,
+    );
+    await nodes.on('cp1', `${untilAllServe}; for n in $(seq 50); do ${etcdctl} put /later $n; done; sleep 1`);
+    await onEach(members, stopEtcd);
+    await repair(`${allHosts} --yes --confirm cp1`, refused('accepted writes since'));
+  });
+
+  for (const set of ['uutils', 'BusyBox'] as const) {
+    it(`replaces a member and restores a backup with ${set}`, async () => {
+      await installToolSet(set, join(nodes.share, set), `/opt/${set}`);
+      // The folder comes first in the PATH of sudo.
+      await onEach(
+        members,
+        `cp -a /share/${set} /opt/; chmod -R a+rX /opt/${set}; cp -a /opt/${set}/bin/* /usr/local/sbin/`,
+      );
+      assert.match(await nodes.on('desk', 'ssh cp3 sudo df --version 2>&1 || true'), new RegExp(set));
+      await nodes.on('desk', 'etcdscope snapshot save /root/backup.db --ssh cp1; kubectl create namespace later');
+      await nodes.on('cp3', corruptDatabase);
+      await expectCause('db-damaged cp3');
+      await nodes.on('cp3', 'mv /usr/bin/namei /root');
+      await repair(`${allHosts} --yes`, refused('programs that cp3 lacks: namei'));
+      await nodes.on('cp3', 'mv /root/namei /usr/bin');
+      await repair(`${allHosts} --yes`, repaired);
+      await repair(`${allHosts} --from /root/backup.db --yes --confirm cp1`, repaired);
+      assert.doesNotMatch(await nodes.on('desk', 'kubectl get namespaces'), /later/);
+    });
+  }
+});
