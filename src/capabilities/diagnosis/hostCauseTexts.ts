@@ -406,7 +406,9 @@ function moveWithoutQuorum({ cluster, members }: Words, moves: readonly NodeStep
     remedy: `${lost} ${l10n.t('Otherwise, restore all members from the data of {0}, which is the newest. That writes a list with the new peer URLs.', namesOfMembers([newest]))}`,
     steps: [copy],
     commands: [writeRepairFor(cluster, { from: copy.file })],
-    danger: l10n.t('Do not empty a member, and do not restore an older backup: the data is intact.'),
+    danger: l10n.t(
+      'Do not empty a member, and do not restore an older backup: nothing shows that the data is the problem.',
+    ),
     plan: 'restore',
   };
 }

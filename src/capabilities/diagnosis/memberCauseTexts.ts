@@ -457,5 +457,5 @@ function adviseOnRelease(
   const advice = release
     ? l10n.t('Run etcd {0} on it again.', shortened(release))
     : l10n.t('Run the newer release on it again.');
-  return manifest ? `${advice} ${l10n.t('Its image is set in {0}.', shortened(manifest))}` : advice;
+  return manifest ? `${advice} ${l10n.t('The image of etcd is set in {0}.', shortened(manifest))}` : advice;
 }

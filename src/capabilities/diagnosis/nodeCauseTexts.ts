@@ -32,7 +32,9 @@ export const nodeCauseTexts = {
         },
   'volume-not-mounted': ({ names, subject = '', quoted, each }) => ({
     title: l10n.t('The volume for the data of {0} is not mounted: {1}', names, quoted),
-    meaning: l10n.t('etcd sees the folder below the mount point instead. Its data is probably intact on the volume.'),
+    meaning: l10n.t(
+      'etcd sees the folder below the mount point instead. The data of the member is probably still on the volume.',
+    ),
     remedy: l10n.t(
       'Stop etcd, run {0}, and start etcd again. Only if the volume is lost for good, remove it from /etc/fstab or remove its mount unit, and diagnose again.',
       `mount ${shellWord(subject)}`,

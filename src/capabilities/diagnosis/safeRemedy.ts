@@ -71,7 +71,7 @@ export function makeRemedySafe(diagnosis: Diagnosis, cause: Finding, text: Cause
         title,
         meaning,
         remedy: adviseOnQuorum(cluster, cause.members),
-        danger: l10n.t('Do not empty a member while there is no quorum: it can have the newest data.'),
+        danger: l10n.t('Do not empty a member while there is no quorum: that member can have the newest data.'),
       };
   }
 }

@@ -53,8 +53,8 @@ export function describeComparison(name: string, position: MemberPosition | unde
     return `${seen} ${l10n.t('{0} has committed entries that the others lack.', name)}`;
   }
   return comparison.history === 'same'
-    ? `${seen} ${l10n.t('They have its last write too.')}`
-    : `${seen} ${l10n.t('Nothing shows a write that they lack, but its last write could not be compared.')}`;
+    ? `${seen} ${l10n.t('The other members also have the last value that {0} has stored.', name)}`
+    : `${seen} ${l10n.t('The last write of {0} could not be compared, so it is unknown whether the others have all its writes.', name)}`;
 }
 
 /** Returns the step that copies the data of a member to this machine. A later copy does not replace an earlier one. */
@@ -93,7 +93,9 @@ function offerBothSides(words: Words): Omit<CauseText, 'title'> {
       ...comparisons,
       restored.length > 0 && !others.isMajority
         ? l10n.t('{0} was restored from a snapshot.', namesOfMembers(restored))
-        : l10n.t('This happens if the other members were returned to older data, or continued without it.'),
+        : l10n.t(
+            'This happens if the other members were rolled back, for example to old disk snapshots, or if the cluster was split.',
+          ),
     ].join(' '),
     remedy: l10n.t(
       'FIRST copy the data of {0}, because the leader can overwrite it. Then choose one side. Both commands show a plan before they change anything.',

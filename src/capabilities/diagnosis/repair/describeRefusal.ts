@@ -38,7 +38,7 @@ export function describeRefusal(
         l10n.t('The volume {1} is not mounted on {0}', names, subject),
         l10n.t(
           'It can have the data, and it would cover new data at the next boot. Stop etcd there, run {0}, and start etcd again.',
-          `mount ${shellWord(subject)}`,
+          `mount ${shellWord(given)}`,
         ),
       ];
     case 'manifestCopy':
@@ -57,7 +57,9 @@ export function describeRefusal(
     case 'missingTool':
       return [
         l10n.t('A repair requires programs that {0} lacks: {1}', names, subject),
-        l10n.t('Its safety checks rely on them. Install the packages util-linux and coreutils there, and try again.'),
+        l10n.t(
+          'The safety checks rely on these programs. Install the packages util-linux and coreutils there, and try again.',
+        ),
       ];
     case 'failedCheck':
       return [
