@@ -344,6 +344,17 @@ function describeMemoryLimit([member]: readonly KnownMember[]): string | undefin
 
 function describeChangedAddress(words: Words): CauseText {
   const { cluster, members, names, quoted, subject, subjects, node, each } = words;
+  const owner = cluster.members.find(
+    other => !members.includes(other) && hasOwnAddress(other) && hostOfUrl(ownPeerUrl(other)) === subject,
+  );
+  if (owner && !subjects) {
+    return {
+      title: l10n.t('{0} is set to listen at {1}, which is the address of {2}', names, quoted, shortened(owner.name)),
+      meaning: l10n.t('This happens if the settings of one node are copied to a different one.'),
+      remedy: l10n.t('Put its own settings back, with its own name and address in all flags. Its data can stay.'),
+      danger: l10n.t('Do not give the machine that address: two members would then have the same one.'),
+    };
+  }
   // A member that runs at its new address looks down to those that call its old one.
   const isDown = (member: KnownMember) => cluster.runStates.get(member) === 'down' && !hasOwnAddress(member);
   const isAnyDown = members.some(isDown);

@@ -7,7 +7,7 @@ import { defaultPeerUrl, findMemberVersion } from '#core/diagnosis/findingDetail
 import { inferSetup } from '#core/diagnosis/inferSetup';
 import { type KnownMember, knownMemberId, ownPeerUrl, restoreOf } from '#core/diagnosis/knownMember';
 import { findExitLine } from '#core/diagnosis/memberRun';
-import { areOutvoted } from '#core/diagnosis/membership';
+import { areOutvoted, listLowQuotas } from '#core/diagnosis/membership';
 import { distributionOf } from '#core/nodes/distributions';
 import { formatInitialCluster } from '#core/nodes/nodeSetup';
 import { type NodeStep, stepsOn } from '#core/nodes/nodeStep';
@@ -32,6 +32,7 @@ import {
   withTools,
   writeClusterCommand,
 } from './remedies';
+import { describeUnusedCluster } from './storedDataTexts';
 
 const replaced =
   (title: (names: string) => string, meaning?: () => string) =>
@@ -51,6 +52,10 @@ function hasRestoredDatabase({ files }: KnownMember): boolean {
     const index = database?.consistentIndex;
     return database && index !== undefined && index <= 9n && database.status.revision > index;
   });
+}
+
+function unlessClusterIsUnused(describe: (words: Words) => CauseText): (words: Words) => CauseText {
+  return words => describeUnusedCluster(words) ?? describe(words);
 }
 
 function describeDifferentData({ cluster, node, members, names }: Words): CauseText {
@@ -263,7 +268,7 @@ export const memberCauseTexts = {
       danger,
     };
   },
-  'cluster-id-mismatch': ({ cluster, members, names }) => ({
+  'cluster-id-mismatch': unlessClusterIsUnused(({ cluster, members, names }) => ({
     title:
       members.length > 0
         ? l10n.t('{0} has the data of a different cluster than the other members', names)
@@ -283,7 +288,7 @@ export const memberCauseTexts = {
       return rejoin(cluster, member, isStarted ? 'listed' : 'added');
     }),
     danger: l10n.t('Do not empty a member before you know which side has the right data.'),
-  }),
+  })),
   'forced-new-cluster': ({ names, each }) => ({
     title: l10n.t('{0} was started with --force-new-cluster, which has removed the other members', names),
     meaning: l10n.t('With that flag, each start removes all other members.'),
@@ -294,7 +299,7 @@ export const memberCauseTexts = {
     danger: l10n.t('Keep the data directories of the others: they can have writes that this member lacks.'),
     plan: 'members',
   }),
-  'restored-alone': ({ cluster, members, names, node }) => ({
+  'restored-alone': unlessClusterIsUnused(({ cluster, members, names, node }) => ({
     title: l10n.t('{0} was restored from a snapshot while the other members kept their data', names),
     remedy: l10n.t(
       'Choose: if the restore was meant, restore ALL members from the same snapshot. If not, replace this member.',
@@ -310,7 +315,7 @@ export const memberCauseTexts = {
     danger: l10n.t('Each choice discards the data of one side. Save a snapshot of the other members first.'),
     isChoice: true,
     plan: 'restore',
-  }),
+  })),
   'restored-wrong-identity': words => {
     const { cluster, members, names, subject, quoted, node } = words;
     const canUpdate =
@@ -424,17 +429,18 @@ export const memberCauseTexts = {
     ),
     steps: inspect(node => [`etcdutl check v2store --data-dir ${shellWord(node.dataDirectory)}`]),
   }),
-  'quota-exceeded': ({ cluster }) => ({
-    title: l10n.t('The database has reached its quota, and refuses writes'),
-    remedy: l10n.t(
-      'Compact, defragment each member, then disarm the alarm. Without the compaction, the alarm returns.',
-    ),
-    steps: freeSpace(cluster, false),
-    danger: l10n.t(
-      'Do not delete keys blindly, and do not restore a backup. The compaction removes the history, but no key.',
-    ),
-    plan: 'freeSpace',
-  }),
+  'quota-exceeded': ({ cluster }) =>
+    describeLowQuota(cluster) ?? {
+      title: l10n.t('The database has reached its quota, and refuses writes'),
+      remedy: l10n.t(
+        'Compact, defragment each member, then disarm the alarm. Without the compaction, the alarm returns.',
+      ),
+      steps: freeSpace(cluster, false),
+      danger: l10n.t(
+        'Do not delete keys blindly, and do not restore a backup. The compaction removes the history, but no key.',
+      ),
+      plan: 'freeSpace',
+    },
   'alarm-not-disarmed': ({ cluster }) => ({
     title: l10n.t('There is room in the database again, but the alarm NOSPACE was never disarmed'),
     remedy: l10n.t('Disarm it. It outlasts a compaction, a defragmentation, a higher quota and a restart.'),
@@ -442,6 +448,25 @@ export const memberCauseTexts = {
     plan: 'freeSpace',
   }),
 } satisfies Record<string, (words: Words) => CauseText>;
+
+/** One member with a wrong quota raises the alarm for all, and a compaction would remove the history in vain. */
+function describeLowQuota(cluster: DiagnosedCluster): CauseText | undefined {
+  const members = listLowQuotas(cluster);
+  if (members.length === 0) {
+    return undefined;
+  }
+  return {
+    title: l10n.t(
+      'The cluster refuses writes, and {0} has a lower quota than the other members',
+      namesOfMembers(members),
+    ),
+    meaning: l10n.t('The alarm NOSPACE of one member blocks the writes of all.'),
+    remedy: l10n.t(
+      'FIRST give --quota-backend-bytes the same value on all members. The value is in bytes. Then diagnose again.',
+    ),
+    danger: l10n.t('Do not delete keys or compact the history before that: it may not be necessary.'),
+  };
+}
 
 function compareVersions(running: string | undefined, ofData: string | undefined): string | undefined {
   return running && ofData && l10n.t('It runs etcd {0}, and its data is of etcd {1}.', shortened(running), ofData);

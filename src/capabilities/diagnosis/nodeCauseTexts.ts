@@ -11,7 +11,8 @@ import { othersAreNewer, rejoin } from './remedies';
 
 export const nodeCauseTexts = {
   'started-empty': ({ cluster, members, names, subject }) =>
-    subject === 'others'
+    subject === 'others' ||
+    cluster.members.some(each => !members.includes(each) && (each.position?.revision ?? 0n) > 1n)
       ? {
           title: l10n.t('{0} has started a new, empty cluster, while the other members have the data', names),
           meaning: l10n.t('It looks healthy, and its clients see none of the keys.'),
@@ -108,12 +109,8 @@ export const nodeCauseTexts = {
     remedy: l10n.t('Remove readOnly from that mount.'),
   }),
   'probe-port-differs': ({ names, subject = '' }) => ({
-    title: l10n.t(
-      'The kubelet probes {0} on port {1}, where it does not listen, and restarts it for that',
-      names,
-      subject,
-    ),
-    remedy: l10n.t('Make the port of the probes and --listen-metrics-urls in the manifest agree.'),
+    title: l10n.t('The kubelet probes {0} at {1}, where it does not listen, and restarts it for that', names, subject),
+    remedy: l10n.t('Make the address of the probes and --listen-metrics-urls in the manifest agree.'),
   }),
   'api-server-setting': ({ names, subject = '' }) => ({
     title: l10n.t('etcd answers, but the API server of {0} has a wrong --{1}', names, subject),

@@ -157,7 +157,7 @@ function adviseBesideMajority({ cluster, members }: Words): string | undefined {
     ),
     ...members.map(({ name, position }) => describeComparison(nameText(name), position)),
     l10n.t(
-      'If it has just started, wait a minute. Otherwise, test the peer port in both directions, and read its log. If the network works, this plans a new copy of its data: {0}',
+      'If it has just started, wait a minute. Otherwise, test the peer port in both directions, and read its log. Also test large packets, for example with ping -M do -s 1400: a wrong MTU lets only small ones through. Only if all of that works, this plans a new copy of its data: {0}',
       writeRepairFor(cluster, { replace: members.map(({ name }) => name) }),
     ),
   ]).join(' ');

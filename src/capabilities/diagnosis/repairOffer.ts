@@ -5,6 +5,7 @@ import { hasCode } from '#core/base/errors';
 import type { Diagnosis } from '#core/diagnosis/diagnose';
 import type { CauseId, Finding } from '#core/diagnosis/finding';
 import { peerUrlOf } from '#core/diagnosis/knownMember';
+import { listLowQuotas } from '#core/diagnosis/membership';
 import { readRunTime } from '#core/nodes/nodeStep';
 import { type EarlierRepair, isRepairUnfinished } from '#core/repair/earlierRepair';
 import { listMachines } from '#core/repair/machines';
@@ -63,6 +64,10 @@ export function findRepairOffers(diagnosis: Diagnosis): RepairOffers {
   let decisions: RepairDecisions | undefined = { gone: [], replace: [] };
   for (let count = 0; decisions && count <= maxDecisions; count++) {
     const { actions, end } = planCourse(cluster, decisions);
+    if (actions.some(({ kind }) => kind === 'space') && listLowQuotas(diagnosis.cluster).length > 0) {
+      // The cause advises to correct the quota first.
+      break;
+    }
     if (actions.length > (offers.at(-1)?.actions.length ?? 0)) {
       offers.push(offer(actions.map(describeAction).join('. '), decisions, actions, conditions.join(' ')));
     }

@@ -131,6 +131,51 @@ function offerEachSide({ cluster, members }: Words): Omit<CauseText, 'title'> {
   };
 }
 
+/**
+ * Returns the text for a member of a different cluster if the others have an unused copy of that cluster, as when
+ * `kubeadm upgrade` has pointed their manifests back to the directory from before a restore.
+ */
+export function describeUnusedCluster({ cluster, members, names }: Words): CauseText | undefined {
+  const clusterIds = members.flatMap(({ answer, position }) => (answer ?? position)?.clusterId ?? []);
+  const holders = cluster.members.filter(
+    member => !members.includes(member) && clusterIds.includes(member.position?.unused?.clusterId ?? ''),
+  );
+  if (holders.length === 0) {
+    return undefined;
+  }
+  const others = namesOfMembers(holders);
+  return {
+    title: l10n.t(
+      '{0} belongs to a different cluster, whose data is also on {1}, but is not used there',
+      names,
+      others,
+    ),
+    meaning: holders.map(describeUnusedFolder).join(' '),
+    remedy: l10n.t(
+      'Decide which directory is the right one. To return to the unused one, save a snapshot of {1}, and then correct --data-dir or hostPath there. To keep what is served now, replace {0}.',
+      names,
+      others,
+    ),
+    commands: [
+      comment(
+        l10n.t('Only to keep the data that {1} serve now, and lose the writes of the other cluster:', names, others),
+      ),
+      writeRepairFor(cluster, { replace: members.map(({ name }) => name) }),
+    ],
+    danger: l10n.t('Each choice gives up the writes of one cluster. Do not delete either directory.'),
+    isChoice: true,
+  };
+}
+
+function describeUnusedFolder({ name, node, position }: KnownMember): string {
+  return l10n.t('{name} is set to use {used}/member, while {unused} is at revision {revision}.', {
+    name: nameText(name),
+    used: shortened(node?.dataDirectory ?? ''),
+    unused: shortened(position?.unused?.path ?? ''),
+    revision: numberText(position?.unused?.revision ?? 0n),
+  });
+}
+
 export const storedDataTexts = {
   'ahead-of-majority': words => {
     const { names, isMajority } = describeServingSide(words);
@@ -153,16 +198,7 @@ export const storedDataTexts = {
   },
   'newest-data-unused': ({ members, names }) => ({
     title: l10n.t('etcd on {0} does not use the directory that has its latest data', names),
-    meaning: members
-      .map(({ name, node, position }) =>
-        l10n.t('{name} is set to use {used}/member, while {unused} is at revision {revision}.', {
-          name: nameText(name),
-          used: shortened(node?.dataDirectory ?? ''),
-          unused: shortened(position?.unused?.path ?? ''),
-          revision: numberText(position?.unused?.revision ?? 0n),
-        }),
-      )
-      .join(' '),
+    meaning: members.map(describeUnusedFolder).join(' '),
     remedy: l10n.t(
       'FIRST stop that etcd, and give it this data back: rename the folder, or correct --data-dir or hostPath. Start no other member until then. If that data was given up on purpose, move it to a different place, such as /root.',
     ),

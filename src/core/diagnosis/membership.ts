@@ -2,7 +2,9 @@
  * Decides which members belong to the cluster and which have its data, by comparing the answers and the nodes with each
  * other.
  */
+
 import { groupBy } from '../base/collections';
+import { defaultQuota } from '../health/memberSpace';
 import {
   type ComparedMemberData,
   type Divergence,
@@ -135,6 +137,23 @@ export function listNewestMembers({ members }: DiagnosedCluster): readonly Known
   );
   const equal = members.filter(({ position }) => position?.revision === newest.revision);
   return beyond.length > 0 ? beyond : equal;
+}
+
+/**
+ * Returns true if a member has a higher revision than all that serve. For a member of a different cluster, that proves
+ * nothing, but it can have the latest writes: the others can have returned to their data from before a restore.
+ */
+export function hasHighestRevision({ members }: DiagnosedCluster, member: KnownMember): boolean {
+  const revision = (member.answer ?? member.position)?.revision ?? 0n;
+  const serving = members.flatMap(other => (other !== member && other.answer?.hasLeader ? [other.answer] : []));
+  return serving.length > 0 && serving.every(answer => answer.revision < revision);
+}
+
+/** Returns the members whose nodes give them a lower quota than that of a different member. */
+export function listLowQuotas({ members }: DiagnosedCluster): readonly KnownMember[] {
+  const readQuota = ({ node }: KnownMember) => Number(node?.flags.get('quota-backend-bytes')) || defaultQuota;
+  const probed = members.filter(({ node }) => node?.flags.size);
+  return probed.filter(member => probed.some(other => readQuota(other) > readQuota(member)));
 }
 
 /** Returns whether the member list can be changed now; undefined if that is unknown. */

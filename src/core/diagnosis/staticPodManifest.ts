@@ -52,13 +52,14 @@ export function findStaticPodHostPath(manifest: StaticPod, path: string): string
   return source && source + path.slice(mount?.folder.length);
 }
 
-/** Returns the ports at which the kubelet decides whether to restart the only container. */
-export function listProbePorts({ pod }: StaticPod): readonly number[] {
+/** Returns the addresses at which the kubelet decides whether to restart the only container. */
+export function listProbeAddresses({ pod }: StaticPod): readonly { readonly host?: string; readonly port: number }[] {
   const [container, sidecar] = listAt(pod, 'spec', 'containers');
   return (sidecar ? [] : ['livenessProbe', 'startupProbe']).flatMap(probe => {
     const port = fieldAt(container, [probe, 'httpGet', 'port']);
     const named = listAt(container, 'ports').find(each => port !== undefined && textAt(each, 'name') === port);
-    return typeof port === 'number' ? port : (numberAt(named, 'containerPort') ?? []);
+    const number = typeof port === 'number' ? port : numberAt(named, 'containerPort');
+    return number === undefined ? [] : { host: textAt(container, probe, 'httpGet', 'host'), port: number };
   });
 }
 

@@ -59,6 +59,7 @@ export function observeCluster(
       clientUrl: row?.clientUrl || (machine && findClientUrl(machine)),
       answersFor: member.answer?.clusterId,
       hash: member.answer?.hash,
+      revision: (member.answer ?? member.position)?.revision,
       position: member.position,
       hasOtherId: diagnosis.causes.some(
         ({ id, members: own }) => id === 'data-of-other-member' && own.includes(member),

@@ -49,6 +49,8 @@ export interface ObservedMember extends Peer {
   readonly answersFor: string | undefined;
   /** Set if its data was compared with that of other members. */
   readonly hash: HashFacts | undefined;
+  /** As it answers, or as its files show. */
+  readonly revision?: bigint | undefined;
   /** Set if its files were read. */
   readonly position?: MemberPosition | undefined;
   /** True if it runs or would start with the ID of a different member. */

@@ -59,16 +59,17 @@ export async function askMembers(
   const session: Session = { closers: [], answering: [] };
   try {
     const files = await askEach(routes, session, options);
-    const nodes = routes.flatMap(({ name, profile }) => {
-      const answer = files.find(file => file.name === name)?.inquiry.answer;
-      return profile ? [{ folder: name.slice(0, name.lastIndexOf('/')), profile, answer }] : [];
-    });
-    const positions = await readPositions(nodes, session.answering, options);
     const compared = await compareMembers(options.skipsHashes ? [] : session.answering, options.signal);
     const inquiries = files.map(file => {
       const answer = file.inquiry.answer && compared.get(file.inquiry.answer);
       return answer ? { ...file, inquiry: { ...file.inquiry, answer } } : file;
     });
+    const nodes = routes.flatMap(({ name, profile }) => {
+      const answer = inquiries.find(file => file.name === name)?.inquiry.answer;
+      return profile ? [{ folder: name.slice(0, name.lastIndexOf('/')), profile, answer }] : [];
+    });
+    const answering = session.answering.map(each => ({ ...each, answer: compared.get(each.answer) ?? each.answer }));
+    const positions = await readPositions(nodes, answering, options);
     return [...inquiries, ...positions];
   } finally {
     for (const closer of session.closers.toReversed()) {

@@ -11,6 +11,7 @@ import {
   readServedData,
 } from '#core/diagnosis/memberPosition';
 import { isSplitOff } from '#core/diagnosis/membership';
+import { isMajority } from '#core/health/memberState';
 import { listUnusedFolders, type NodeProfile } from '#core/nodes/nodeProfile';
 import type { NodeShell } from '#core/nodes/nodeShell';
 import type { StoredMember, StoredPosition } from '#core/snapshot/storedPosition';
@@ -87,9 +88,13 @@ export async function readPositions(
     }
     const inUse = read.flatMap(({ own }) => own ?? []);
     const reference = serving && read.length > 0 ? await referToServing(serving, options) : referToNewest(inUse);
+    const clusterIds = [
+      ...nodes.map(({ answer }) => answer?.clusterId),
+      ...inUse.map(({ position }) => position.clusterId),
+    ];
     for (const node of read) {
       await tryOnNode(node.name, async () => {
-        files.push({ name: node.name, kind: 'position', position: await describeNode(node, reference) });
+        files.push({ name: node.name, kind: 'position', position: await describeNode(node, reference, clusterIds) });
       });
     }
     return files;
@@ -106,10 +111,15 @@ async function readFolder(shell: NodeShell, path: string): Promise<ReadFolder> {
   return { path, stored, position: await stored.readPosition() };
 }
 
-async function describeNode({ own, unused }: ReadNode, reference: Reference | undefined): Promise<MemberPosition> {
+/** @param clusterIds Those that the members use. An unused folder of any other cluster is of no interest. */
+async function describeNode(
+  { own, unused }: ReadNode,
+  reference: Reference | undefined,
+  clusterIds: readonly (string | undefined)[],
+): Promise<MemberPosition> {
   const [newest] = unused
     .filter(({ position }) => (position.revision ?? 0n) > 1n)
-    .filter(({ position }) => !reference?.clusterId || position.clusterId === reference.clusterId)
+    .filter(({ position }) => !reference?.clusterId || (position.clusterId && clusterIds.includes(position.clusterId)))
     .sort((a, b) => Number(b.position.revision) - Number(a.position.revision));
   return {
     ...(own && (await compare(own, reference))),
@@ -124,10 +134,13 @@ function chooseServing(answering: readonly AnsweringMember[]): AnsweringMember |
     return undefined;
   }
   const serving = answering.filter(({ answer }) => answer.hasLeader && !isSplitOff(answer, main));
-  return serving.find(({ answer }) => answer.isLeader) ?? serving[0];
+  // After restores from different snapshots, the leader can be the one member that has later revisions.
+  const behind = serving.filter(({ answer }) => answer.isBehind);
+  const majority = isMajority(behind.length, main.members.length) ? behind : serving;
+  return majority.find(({ answer }) => answer.isLeader) ?? majority[0];
 }
 
-/** Returns the nodes whose members do not serve, or answer with entries that the leader lacks. */
+/** Returns the nodes whose members do not serve, or answer with entries or revisions that the majority lacks. */
 async function selectSuspects(
   nodes: readonly AskedNode[],
   serving: AnsweringMember | undefined,
@@ -138,7 +151,8 @@ async function selectSuspects(
   // The members were asked one after the other, so only a later answer of the leader proves anything.
   const later =
     leader && nodes.some(isBeyond(leader.answer.commitIndex)) && (await readServedData(leader.store, signal));
-  return nodes.filter(node => !node.answer?.hasLeader || (later && isBeyond(later.commitIndex)(node)));
+  const isAhead = ({ answer }: AskedNode) => serving?.answer.isBehind === true && answer?.isBehind === false;
+  return nodes.filter(node => !node.answer?.hasLeader || isAhead(node) || (later && isBeyond(later.commitIndex)(node)));
 }
 
 async function referToServing({ store, answer }: AnsweringMember, { signal }: ProbeOptions) {

@@ -17,6 +17,7 @@ function shown(name, value) {
   if (value ~ /[^][A-Za-z0-9_.:\/=,%-]/ || name ~ /pass|secret|token|user/) return "${hiddenValue}"
   if (name ~ /^(name|namespace|kind|apiversion|image|path|mountpath|(container)?port|initial-cluster(-state)?|feature-gates|etcd-servers|etcd-prefix)$/) return value
   if (name ~ /-urls$/ || (name ~ /(-dir|file)$/ && value ~ /^\//) || value ~ /^(true|false)$/) return value
+  if (name == "host" && value ~ /^[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+$/) return value
   if (name == "memory" && value ~ /^[0-9]+[KMGk]?i?$/) return value
   return name ~ /byte|count|time|interval|limit|duration|retention/ && value ~ /^[0-9.]+[a-z]?[a-z]?$/ ? value : "${hiddenValue}"
 }

@@ -142,6 +142,71 @@ describe('the advice on real nodes, followed as it is printed', function () {
     );
   });
 
+  const restoreInto = (folder: string, index: number, file: string) =>
+    `/share/etcdutl snapshot restore ${file} --data-dir ${folder} --name cp${index} --initial-advertise-peer-urls https://10.77.0.1${index}:2380 --initial-cluster ${[1, 2, 3].map(each => `cp${each}=https://10.77.0.1${each}:2380`).join()}`;
+
+  it('offers both sides if one member was restored from a later snapshot', async () => {
+    await nodes.on('cp2', `${etcdctl} snapshot save /share/early.db`);
+    await nodes.on(
+      'cp1',
+      `for n in $(seq 300); do ${etcdctl} put /between $n; done; ${etcdctl} snapshot save /root/late.db`,
+    );
+    await onEach(members, stopEtcd);
+    for (const [index, name] of members.entries()) {
+      const file = name === 'cp1' ? '/root/late.db' : '/share/early.db';
+      await nodes.on(name, `rm -r /var/lib/etcd; ${restoreInto('/var/lib/etcd', index + 1, file)}`);
+    }
+    await onEach(members, 'systemctl start kubelet');
+    await nodes.on('cp1', untilAllServe);
+    await eventually(
+      'the choice',
+      async () => {
+        const report = await run(`diagnose ${allHosts}`);
+        assert.match(report, /The data of cp1 (is ahead|has diverged).*EITHER keep.*OR keep the data of cp1/s);
+        assert.doesNotMatch(report, /Repair, After a Plan/);
+      },
+      60_000,
+    );
+    await repair(`${allHosts} --replace cp1 --yes`, refused('The files of cp1 end at revision.*--confirm=cp1'));
+  });
+
+  it('finds the restored directories that two manifests no longer name', async () => {
+    await nodes.on('cp2', `${etcdctl} snapshot save /share/restored.db`);
+    await onEach(members, stopEtcd);
+    for (const [index, name] of members.entries()) {
+      await nodes.on(name, restoreInto('/var/lib/etcd-restored', index + 1, '/share/restored.db'));
+    }
+    const setPath = (path: string) => `sed -i -E 's#path: /var/lib/etcd(-restored)?$#path: ${path}#' ${manifest}`;
+    await onEach(members, `${setPath('/var/lib/etcd-restored')}; systemctl start kubelet`);
+    await nodes.on('cp1', `${untilAllServe}; for n in $(seq 300); do ${etcdctl} put /later $n; done`);
+    await onEach(['cp2', 'cp3'], stopEtcd);
+    await onEach(['cp2', 'cp3'], `${setPath('/var/lib/etcd')}; systemctl start kubelet`);
+    await nodes.on('cp2', `until ${etcdctl} get /a; do sleep 1; done`);
+    const { report } = await expectCause('restored-alone cp1');
+    assert.match(report, /whose data is also on cp2, cp3.*etcd-restored\/member is at revision/s);
+    assert.doesNotMatch(report, /Repair, After a Plan/);
+    await repair(`${allHosts} --replace cp1 --yes`, refused('it can have the latest writes'));
+    await onEach(['cp2', 'cp3'], whileDown(setPath('/var/lib/etcd-restored')));
+    assert.match(await nodes.on('cp2', `${untilAllServe}; ${etcdctl} get /later`), /300/);
+  });
+
+  it('names a wrong flag before any advice that cannot be taken back', async () => {
+    await nodes.on('cp2', `cp ${manifest} /share/cp2.yaml`);
+    await nodes.on('cp3', `cp ${manifest} /root/own.yaml`);
+    await nodes.on('cp3', whileDown(`cat /share/cp2.yaml >${manifest}`));
+    assert.match((await expectCause('address-changed cp3')).report, /the address of cp2.*Do not give the machine/s);
+
+    const edit = (script: string) => nodes.on('cp3', whileDown(`sed '${script}' /root/own.yaml >${manifest}`));
+    await edit('s#metrics-urls=http://127.0.0.1#metrics-urls=http://10.77.0.13#');
+    assert.match((await expectCause('probe-port-differs cp3')).report, /at 127\.0\.0\.1:2381/);
+
+    await edit('s#    - --name=cp3#&\\n    - --quota-backend-bytes=8192#');
+    await nodes.on('cp3', `until ${etcdctl} alarm list | grep NOSPACE; do ${etcdctl} put /a 1 || sleep 1; done`);
+    const { report } = await expectCause('quota-exceeded ');
+    assert.match(report, /cp3 has a lower quota than the other members/);
+    assert.doesNotMatch(report, /Repair, After a Plan/);
+  });
+
   it('does not take exchanged data directories for new addresses', async () => {
     await onEach(members, stopEtcd);
     await onEach(['cp2', 'cp3'], 'tar -C /var/lib/etcd -cf /share/$(uname -n).tar member; rm -r /var/lib/etcd/member');

@@ -365,6 +365,9 @@ function listLossesOf({ cluster }: Survey, { action, run, data, repeats, notAske
 
 function describeDiscarded(host: string, { members }: ObservedCluster): string {
   const member = members.find(({ node }) => node?.setup.host === host);
+  const own = member?.revision ?? 0n;
+  const serving = members.filter(other => other !== member && other.answersFor !== undefined);
+  const theirs = Math.max(...serving.map(({ revision = 0n }) => Number(revision)));
   const name = shortened(host);
   return presentItems([
     l10n.t(
@@ -372,6 +375,14 @@ function describeDiscarded(host: string, { members }: ObservedCluster): string {
       name,
     ),
     describeComparison(name, member?.position),
+    !member?.position?.comparison &&
+      serving.length > 0 &&
+      own > theirs &&
+      l10n.t('{name} is at revision {own}, and the others only at {theirs}, so it can have the latest writes.', {
+        name,
+        own: numberText(own),
+        theirs: numberText(theirs),
+      }),
     member &&
       hasState(member, 'stopped', 'silent', 'cutOff') &&
       l10n.t(
@@ -398,7 +409,7 @@ export function quotaWarning({ kind, targets }: RepairAction): string | undefine
     return undefined;
   }
   return l10n.t(
-    'The alarm can return: --quota-backend-bytes is lower on {0} than on the other members.',
+    '--quota-backend-bytes is lower on {0} than on the other members. Correct that first: otherwise the alarm can return, and the history is compacted in vain.',
     listNames(listHosts(smaller)),
   );
 }

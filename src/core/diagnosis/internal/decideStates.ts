@@ -8,6 +8,7 @@ import {
   findDifferentData,
   findMemberList,
   findMembershipListing,
+  hasHighestRevision,
   isRelated,
   isReset,
   servesEmptyCluster,
@@ -96,7 +97,7 @@ function findFaultInData(
   }
   const isProven = answer !== undefined || (cluster.main && position?.clusterId);
   if (hasCause(causes, member, ['restored-alone']) || (isProven && hasCause(causes, member, ['cluster-id-mismatch']))) {
-    return 'history';
+    return hasHighestRevision(cluster, member) ? 'files' : 'history';
   }
   if (answer) {
     return undefined;

@@ -1,14 +1,24 @@
 /** Settings of the static Pods that do not fit together, and what the runtime knows about the process. */
 
+import { isIPv4 } from 'node:net';
 import { presentItems } from '../../../base/collections';
-import { addressOf } from '../../../nodes/urlParts';
+import { addressOf, hostOfUrl } from '../../../nodes/urlParts';
 import { type Evidence, evidenceWithoutLine } from '../../evidence';
 import { certain, type Finding, isExplained, likely, type Rule } from '../../finding';
 import { factOnNode } from '../../knownMember';
 import { isLiteralSetting } from '../../settingsFile';
-import { findMount, listProbePorts } from '../../staticPodManifest';
+import { findMount, listProbeAddresses } from '../../staticPodManifest';
 import { maxPause } from '../logs/currentLines';
 import { listManifests } from './nodeRules';
+
+/** Returns false only if a list of URLs certainly lacks an address. A name can stand for any address. */
+function canListenAt(urls: string, { host = '', port }: { readonly host?: string; readonly port: number }): boolean {
+  const isOtherHost = (own: string) => isIPv4(own) && isIPv4(host) && own !== '0.0.0.0' && own !== host;
+  return (
+    !isLiteralSetting(urls) ||
+    urls.split(',').some(url => addressOf(url).endsWith(`:${port}`) && !isOtherHost(hostOfUrl(url)))
+  );
+}
 
 export const podMismatch: Rule = ({ members }, earlier) =>
   members.flatMap(member => {
@@ -20,23 +30,22 @@ export const podMismatch: Rule = ({ members }, earlier) =>
     const directory = flags.findLast(flag => flag.name === 'data-dir' && isLiteralSetting(flag.value));
     const mount = directory && findMount(manifest, directory.value);
     const listeners = flags.filter(flag => /^listen-(?:client|metrics)/.test(flag.name));
-    const isListening = (port: number) =>
-      listeners.some(({ value }) => !isLiteralSetting(value) || `${value},`.includes(`:${port},`));
-    const port = listProbePorts(manifest).find(each => listeners.length > 0 && !isListening(each));
+    const probe = listProbeAddresses(manifest).find(
+      each => listeners.length > 0 && !listeners.some(({ value }) => canListenAt(value, each)),
+    );
     return presentItems([
       directory &&
         !mount &&
         certain('data-dir-not-mounted', [member], [directory.evidence], { subject: directory.value }),
       mount?.isReadOnly &&
         certain('data-dir-read-only', [member], [evidenceWithoutLine(name, `${mount.folder} readOnly: true`)]),
-      port
-        ? certain(
-            'probe-port-differs',
-            [member],
-            listeners.map(({ evidence }) => evidence),
-            { subject: String(port) },
-          )
-        : undefined,
+      probe &&
+        certain(
+          'probe-port-differs',
+          [member],
+          listeners.map(({ evidence }) => evidence),
+          { subject: isIPv4(probe.host ?? '') ? `${probe.host}:${probe.port}` : `:${probe.port}` },
+        ),
     ]);
   });
 
