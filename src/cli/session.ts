@@ -30,7 +30,7 @@ const diagnoseHint = 'If etcd is down, etcdscope diagnose finds out why.';
 /** Advice for the command line, by error code. It replaces the advice to edit a connection in VS Code. */
 const hints: { readonly [Code in ErrorCode]?: string } = {
   'connection.refused': diagnoseHint,
-  'cluster.noLeader': `Without a quorum, get, list and export still work with --consistency s. ${diagnoseHint}`,
+  'cluster.noLeader': `Without a leader, get, list and export still work with --consistency s. ${diagnoseHint}`,
   'tls.wrongHost': 'Or give a name that it has with --tls-server-name.',
   'connection.plaintextToTls': 'Give the certificates with --cacert, --cert and --key.',
   'tls.unknownAuthority': 'Give the CA certificate of this cluster with --cacert.',

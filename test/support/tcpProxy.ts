@@ -13,8 +13,8 @@ export interface TcpProxy {
   readonly answeredBytes: number;
   /** Bytes wait this long, in milliseconds, before they go on. */
   delay(milliseconds: number): void;
-  /** Lets at most so many bytes in a second go to the client of each connection. */
-  narrow(bytesPerSecond: number): void;
+  /** Lets at most so many bytes in a second go to the client of each connection, or of those whose first request matches. */
+  narrow(bytesPerSecond: number, matches?: (request: Buffer) => boolean): void;
   /** Nothing goes on any more, in either direction; connections stay open and new ones are taken. */
   stall(): void;
   /** Lets bytes pass again, those held back first. */
@@ -45,6 +45,8 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
   let port = targetPort;
   let milliseconds = 0;
   let bytesPerSecond = Number.POSITIVE_INFINITY;
+  let isNarrowed = (_request: Buffer) => true;
+  const firstRequests = new WeakMap<Socket, Buffer>();
   let isStalled = false;
   let accepted = 0;
   let answeredBytes = 0;
@@ -62,6 +64,9 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
   const forward = (from: Socket, to: Socket, isAnswer: boolean) => {
     let previous = Promise.resolve();
     from.on('data', (chunk: Buffer) => {
+      if (!isAnswer && !firstRequests.has(from)) {
+        firstRequests.set(from, chunk);
+      }
       if (!isAnswer && isRefused(chunk)) {
         from.destroy();
         return;
@@ -86,7 +91,8 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
       const due = performance.now() + milliseconds;
       // One after another, so that the order holds while the delay changes.
       previous = previous.then(async () => {
-        const wait = Math.max(due - performance.now(), isAnswer ? (1000 * chunk.length) / bytesPerSecond : 0);
+        const isSlow = isAnswer && isNarrowed(firstRequests.get(to) ?? Buffer.alloc(0));
+        const wait = Math.max(due - performance.now(), isSlow ? (1000 * chunk.length) / bytesPerSecond : 0);
         if (wait > 0) {
           await sleep(wait);
         }
@@ -139,7 +145,8 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
     refuse: matches => {
       isRefused = matches;
     },
-    narrow: value => {
+    narrow: (value, matches = () => true) => {
+      isNarrowed = matches;
       bytesPerSecond = value;
     },
     stall: () => {

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { interleave } from '#core/base/concurrency';
-import { EtcdscopeError, throwIfAborted } from '#core/base/errors';
+import { EtcdscopeError, throwIfAborted, throwUnless } from '#core/base/errors';
 import { type KeyRange, prefixRange } from '#core/base/keyRange';
 import { laterRevision } from '#core/base/keyValue';
 import { count, type Shape, type ShapeType } from '#core/base/shape';
-import type { WatchEvent, WatchUpdate } from '#core/etcd/watchKeys';
+import type { WatchEvent, WatchOptions, WatchUpdate } from '#core/etcd/watchKeys';
 import { settleAsFact } from '#core/health/fact';
 import { keyText } from '#core/keyspace/keyText';
 import { commonReadableParts } from '#core/keyspace/readableKeyspace';
@@ -71,7 +71,7 @@ async function* watch(
   source: ClusterSource,
   input: Input,
   context: RunContext,
-  onUnfinished: () => void,
+  onGap: (sentence: string) => void,
 ): AsyncGenerator<Write | string> {
   throwIfAborted(context.signal);
   const { store, configuration } = source;
@@ -91,11 +91,12 @@ async function* watch(
   try {
     const options = {
       previous: true,
+      isVerified: true,
       signal,
       ...(since && { startRevision: since + 1n }),
       ...(since && timer && { silentMilliseconds: replaySilence }),
     };
-    const watches = ranges.map(each => store.watch({ ...each, ...options }));
+    const watches = ranges.map(each => watchAcrossGaps(store, { ...each, ...options }, onGap));
     for await (const { index, item: updates } of interleave(watches)) {
       for (const update of updates) {
         if (update.type === 'put' || update.type === 'delete') {
@@ -106,17 +107,51 @@ async function* watch(
           yield createWrite(update, described, since);
         } else if (update.type === 'progress') {
           reached[index] = laterRevision(reached[index] ?? 0n, update.revision);
-        } else {
+        } else if (update.type !== 'confirmed') {
           yield describeConnectionState(update, configuration);
         }
       }
     }
     if (ended.signal.aborted && reached.some(revision => revision < newest)) {
-      onUnfinished();
+      onGap(unfinishedText());
     }
   } finally {
     clearTimeout(timer);
     ended.abort();
+  }
+}
+
+/** Continues at the oldest revision if the next one was compacted while the watch was interrupted. */
+async function* watchAcrossGaps(
+  store: ClusterSource['store'],
+  options: WatchOptions,
+  onGap: (sentence: string) => void,
+): AsyncGenerator<readonly WatchUpdate[]> {
+  let { startRevision } = options;
+  let hasStarted = false;
+  for (;;) {
+    try {
+      for await (const updates of store.watch({ ...options, startRevision })) {
+        hasStarted ||= updates.some(({ type }) => type !== 'live');
+        yield updates;
+      }
+      return;
+    } catch (error) {
+      throwUnless(error, 'revision.compacted');
+      const { revision, compactRevision } = error.facts;
+      // A start that the user has asked for is not moved, and each attempt must begin later than the one before.
+      const isAskedFor = options.startRevision !== undefined && !hasStarted;
+      if (isAskedFor || revision === undefined || compactRevision === undefined || compactRevision < revision) {
+        throw error;
+      }
+      onGap(
+        l10n.t(
+          'Writes can be missing: the revisions {from} to {to} were compacted before the watch could read them. It continues after them.',
+          { from: String(revision), to: String(compactRevision) },
+        ),
+      );
+      startRevision = compactRevision + 1n;
+    }
   }
 }
 
@@ -190,7 +225,7 @@ function streamOf(lineOf: (write: Write) => string) {
   return async function* (source: ClusterSource, input: Input, context: RunContext) {
     let written = 0;
     let isInterrupted = false;
-    for await (const each of watch(source, input, context, () => context.warn?.(unfinishedText()))) {
+    for await (const each of watch(source, input, context, gap => context.warn?.(gap))) {
       if (typeof each !== 'string') {
         yield lineOf(each);
         if (++written === input.limit) {
@@ -220,7 +255,7 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
     const gaps: string[] = [];
     async function* writes(): AsyncGenerator<Write> {
       const noting = { ...context, warn: (note: string) => notes.push(note) };
-      for await (const each of watch(source, { ...input, seconds }, noting, () => gaps.push(unfinishedText()))) {
+      for await (const each of watch(source, { ...input, seconds }, noting, gap => gaps.push(gap))) {
         if (typeof each === 'string') {
           isInterrupted = each !== '';
         } else {

@@ -62,6 +62,8 @@ export type ErrorCode =
   | 'cluster.replaced'
   | 'cluster.membersNotReady'
   | 'cluster.memberDisconnected'
+  | 'watch.behind'
+  | 'watch.slept'
   | 'message.tooLarge'
   | 'message.notAskedFor'
   | 'request.tooLarge'
@@ -208,6 +210,8 @@ const outageCodes: readonly ErrorCode[] = [
   'connection.lost',
   'connection.tunnelDown',
   'cluster.noLeader',
+  'watch.behind',
+  'watch.slept',
   'call.timeout',
 ];
 

@@ -412,6 +412,8 @@ class Following {
     for (const update of updates) {
       switch (update.type) {
         case 'live':
+        case 'confirmed':
+          break;
         case 'progress':
           this.interrupted.delete(index);
           break;

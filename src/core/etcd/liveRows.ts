@@ -52,6 +52,7 @@ export type RowsFreshness =
   | { readonly kind: 'reading' }
   /** The rows are those of a file or of an earlier revision. */
   | { readonly kind: 'fixed' }
+  /** A quorum has confirmed within the last eight seconds that no change is missing. */
   | { readonly kind: 'live' }
   | { readonly kind: 'polled'; readonly readAt: number; readonly reason: RowsPollReason }
   /** Without an error, the rows are paused. Without a time, the first read has not ended. */
@@ -96,6 +97,9 @@ const minRetryPause = 500;
 const maxOutagePause = 4000;
 /** A watch that has lasted this many milliseconds is started again at once. Otherwise, the time without one doubles. */
 const steadyWatchTime = 30_000;
+/** Milliseconds for which a watch must work before rows that were polled are called live again. */
+const minTrialTime = 1000;
+
 /** After so many watches in a row that have lost their connection, the keys are polled between the attempts. */
 const maxLostWatches = 3;
 
@@ -127,6 +131,11 @@ export class LiveRows<Cells> implements Disposable {
   /** The rows contain all changes up to this revision. It is 0n while some keys of the scope have never been read. */
   get revision(): bigint {
     return this.currentRevision;
+  }
+
+  /** When a quorum last confirmed the rows, in milliseconds since 1970; undefined until the first read has ended. */
+  get confirmedAt(): number | undefined {
+    return this.readAt;
   }
 
   /** True if there are more keys than `maxRows`. */
@@ -211,12 +220,19 @@ export class LiveRows<Cells> implements Disposable {
       this.publish({ kind: 'polled', readAt: this.readAt ?? startedAt, reason: watching.reason });
     }
     const end = await followSpans({
-      reader: this.options.reader,
       store,
       spans,
       startRevision: this.currentRevision + 1n,
       signal,
       take: (events, taking) => this.takeEvents(events, taking),
+      confirm: time => {
+        this.readAt = Math.max(time, this.readAt ?? 0);
+        if (this.state.kind !== 'live' && time - startedAt >= minTrialTime) {
+          this.publish({ kind: 'live' });
+        } else if (this.state.kind === 'polled') {
+          this.publish({ ...this.state, readAt: this.readAt });
+        }
+      },
     });
     throwIfAborted(signal);
     watching.failures = Date.now() - startedAt >= steadyWatchTime ? 1 : watching.failures + 1;
@@ -243,9 +259,8 @@ export class LiveRows<Cells> implements Disposable {
       }
       this.currentRevision = laterRevision(this.currentRevision, modRevision);
     }
-    this.readAt = Date.now();
-    if (events.length > 0 || this.state.kind !== 'live') {
-      this.publish({ kind: 'live' });
+    if (events.length > 0) {
+      this.publish(this.state);
     }
   }
 

@@ -32,6 +32,8 @@ export type WatchStateChange =
       /** True if the member responded to another call, but not yet to the watch: it can be reading its history. */
       readonly isBusy?: boolean;
     }
+  /** Only with `isVerified`: no write is missing that was complete at this time, in milliseconds since 1970. */
+  | { readonly type: 'confirmed'; readonly time: number }
   /** The stream broke. The next attempt follows after the delay. */
   | {
       readonly type: 'reconnecting';
@@ -71,6 +73,14 @@ export interface WatchOptions extends KeyRange, CallOptions {
   readonly silentMilliseconds?: number;
   /** True if the server can report progress shortly before the events up to it, which must not be skipped then. */
   readonly isProgressEarly?: boolean;
+  /**
+   * True for a watch that somebody takes for current. It is compared with a linearizable read at the interval of
+   * `silentMilliseconds`, and yields `confirmed` each time. If it is behind, or if this machine has slept, it reconnects
+   * with `watch.behind` or `watch.slept`. Not together with `onlyDeletions`.
+   */
+  readonly isVerified?: boolean;
+  /** True if the server has the only copy of the keys, so that it cannot lag behind a quorum. */
+  readonly isSingleServer?: boolean;
 }
 
 /** A store that can be watched: a live cluster. */

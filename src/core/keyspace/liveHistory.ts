@@ -19,7 +19,7 @@ export type HistoryUpdate =
       readonly type: 'put' | 'delete';
       readonly lease?: bigint;
     })
-  | { readonly type: 'live' | 'progress' }
+  | { readonly type: 'live' | 'progress' | 'confirmed' }
   | { readonly type: 'reconnecting'; readonly error: EtcdscopeError; readonly attempt: number };
 
 export interface HistorySource extends KeyspaceReader {

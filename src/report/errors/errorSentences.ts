@@ -48,6 +48,12 @@ export function errorSummary(error: unknown): string {
   if (!isEtcdscopeError(error)) {
     return l10n.t('internal error');
   }
+  if (error.facts.isQuorumLost) {
+    return l10n.t('no quorum');
+  }
+  if (error.code === 'connection.lost' && error.facts.milliseconds !== undefined) {
+    return l10n.t('time limit of a proxy');
+  }
   if (error.facts.isDefragmenting) {
     return l10n.t('defragmenting');
   }

@@ -14,7 +14,8 @@ export class LeaseWords {
   constructor(private readonly store: () => Pick<EtcdReader, 'leases'>) {}
 
   /**
-   * Returns undefined if a deleted key did not expire. Never rejects: the user may not have the permission to read
+   * Returns undefined if the lease of a deleted key still exists. etcd does not report whether a lease has expired or
+   * was revoked. Never rejects: the user may not have the permission to read
    * leases.
    */
   async wordsOf({ change, lease, leaseBefore }: EventEntry): Promise<string | undefined> {
@@ -24,11 +25,11 @@ export class LeaseWords {
     try {
       const { leases } = this.store();
       if (change === 'deleted') {
-        return (await leases.read(leaseBefore)) ? undefined : l10n.t('expired');
+        return (await leases.read(leaseBefore)) ? undefined : l10n.t('lease ended');
       }
       const granted = this.known.get(lease) ?? (await leases.read(lease))?.granted;
       if (granted === undefined) {
-        return l10n.t('had a lease that has expired since');
+        return l10n.t('had a lease that has ended since');
       }
       this.known.set(lease, granted);
       return l10n.t('expires in {0}', durationText(granted * 1000));

@@ -190,7 +190,7 @@ export class WatchRun implements Disposable {
       this.lastRevision ??= startRevision === undefined ? undefined : startRevision - 1n;
       try {
         const { range } = this.options;
-        const request = { ...range, previous: 'recent' as const, signal, startRevision };
+        const request = { ...range, previous: 'recent' as const, isVerified: true, signal, startRevision };
         for await (const updates of source.watch(request)) {
           if (signal.aborted) {
             return;
@@ -240,6 +240,9 @@ export class WatchRun implements Disposable {
         case 'progress':
           this.markOpening(now);
           this.lastRevision = update.revision;
+          break;
+        case 'confirmed':
+          this.markOpening(now);
           break;
         case 'reconnecting':
           this.brokenSince ??= now;

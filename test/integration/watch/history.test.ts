@@ -93,7 +93,7 @@ describe('a watch and what is left of history @oldEtcd', function () {
       const seen = recorder.states.filter(({ type }) => type === 'progress').length;
       await recorder.untilState('progress', seen + 2);
       await recorder.stop();
-      assert.ok(recorder.states.every(state => state.type === 'reconnecting' || state.revision < compactRevision));
+      assert.ok(recorder.states.every(state => !('revision' in state) || state.revision < compactRevision));
       return;
     }
     const hasPassed = () =>

@@ -130,7 +130,7 @@ describe('a watch @newEtcd', function () {
     );
     await recorder.stop();
     assert.equal(recorder.reconnections, 0);
-    const revisions = recorder.states.map(state => (state.type === 'reconnecting' ? 0n : state.revision));
+    const revisions = recorder.states.map(state => ('revision' in state ? state.revision : 0n));
     assert.deepEqual(
       revisions,
       [...revisions].sort((a, b) => Number(a - b)),

@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import {
   type ClientHttp2Session,
+  type ClientHttp2Stream,
   connect as connectHttp2,
   createServer as createHttp2Server,
   type IncomingHttpHeaders,
@@ -25,6 +26,10 @@ export interface FailingProxy {
   targetPort: number;
   /** Is asked for each call, with a method such as `Maintenance/Status`. Undefined passes the call on. */
   decide: (method: string) => CallFailure | undefined;
+  /** Stops forwarding the responses of the watches that are open now. All other calls continue to work. */
+  muteWatches(): void;
+  /** Resets the watches that are open now, as a proxy does at its time limit. */
+  resetWatches(): void;
   close(): void;
 }
 
@@ -32,6 +37,7 @@ export interface FailingProxy {
 const connectionHeaders = new Set(['connection', 'host']);
 
 export async function startFailingProxy(targetPort = 0): Promise<FailingProxy> {
+  const watches = new Map<ServerHttp2Stream, ClientHttp2Stream>();
   const grpc = createHttp2Server().on('session', session => {
     const target = connectHttp2(`http://127.0.0.1:${proxy.targetPort}`);
     target.on('error', () => {}).once('close', () => session.destroy());
@@ -45,7 +51,13 @@ export async function startFailingProxy(targetPort = 0): Promise<FailingProxy> {
           { endStream: true },
         );
       } else if (!target.destroyed) {
-        passOn(stream, headers, target);
+        const onward = passOn(stream, headers, target);
+        if (headers[':path']?.endsWith('/Watch')) {
+          watches.set(
+            stream.once('close', () => watches.delete(stream)),
+            onward,
+          );
+        }
       }
     });
   });
@@ -66,6 +78,16 @@ export async function startFailingProxy(targetPort = 0): Promise<FailingProxy> {
     endpoint: `http://127.0.0.1:${await listen(front)}`,
     targetPort,
     decide: () => undefined,
+    muteWatches: () => {
+      for (const [stream, onward] of watches) {
+        onward.unpipe(stream).resume();
+      }
+    },
+    resetWatches: () => {
+      for (const stream of watches.keys()) {
+        stream.destroy(new Error('The time limit has passed'));
+      }
+    },
     close: () => {
       for (const socket of sockets) {
         socket.destroy();
@@ -82,7 +104,11 @@ async function listen(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-function passOn(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, target: ClientHttp2Session): void {
+function passOn(
+  stream: ServerHttp2Stream,
+  headers: IncomingHttpHeaders,
+  target: ClientHttp2Session,
+): ClientHttp2Stream {
   const onward = target.request(
     Object.fromEntries(Object.entries(headers).filter(([name]) => !connectionHeaders.has(name))),
   );
@@ -101,4 +127,5 @@ function passOn(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, target:
   });
   stream.on('wantTrailers', () => stream.sendTrailers(trailers));
   stream.pipe(onward).pipe(stream);
+  return onward;
 }

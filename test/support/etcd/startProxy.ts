@@ -15,7 +15,7 @@ export interface RunningProxy {
  * @param port A free one by default.
  */
 export async function startProxy(
-  { binaries, endpoints }: RunningEtcd,
+  { binaries, endpoints }: Pick<RunningEtcd, 'binaries' | 'endpoints'>,
   command: 'grpc-proxy' | 'gateway',
   { args = [], port }: { readonly args?: readonly string[]; readonly port?: number } = {},
 ): Promise<RunningProxy> {

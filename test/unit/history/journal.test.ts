@@ -29,7 +29,7 @@ describe('the journal of what etcdscope has seen and done', () => {
       { unreachable: [] },
       { unreachable: ['etcd-1'] },
       { unreachable: ['etcd-1'] },
-      { unreachable: ['etcd-1', 'etcd-2'], outage: new EtcdscopeError('cluster.noLeader') },
+      { unreachable: ['etcd-1', 'etcd-2'], outage: new EtcdscopeError('cluster.noLeader', { isQuorumLost: true }) },
       { unreachable: [], alarm: new EtcdscopeError('cluster.noSpace') },
     ];
     for (const condition of conditions) {

@@ -18,11 +18,10 @@ export function conditionSentences(before: ClusterCondition | undefined, now: Cl
       names(now) === '' ? !outage && l10n.t('All members are reachable.') : l10n.t('Not reachable: {0}.', names(now)),
     );
   }
-  if (before?.outage?.code !== outage?.code) {
-    const lost =
-      outage?.code === 'cluster.noLeader'
-        ? l10n.t('Quorum is lost.')
-        : l10n.t('The cluster cannot be used: {0}.', errorSummary(outage));
+  if (before?.outage?.code !== outage?.code || before?.outage?.facts.isQuorumLost !== outage?.facts.isQuorumLost) {
+    const lost = outage?.facts.isQuorumLost
+      ? l10n.t('Quorum is lost.')
+      : l10n.t('The cluster cannot be used: {0}.', errorSummary(outage));
     sentences.push(outage ? lost : l10n.t('The cluster is reachable and has a quorum again.'));
   }
   // During an outage, alarms cannot be read, so a missing alarm does not mean that it was disarmed.

@@ -37,6 +37,7 @@ export interface FactTypes {
   isAccepted: boolean;
   isDefragmenting: boolean;
   isPrefix: boolean;
+  isQuorumLost: boolean;
   isSimilar: boolean;
   isUncertain: boolean;
   issuer: string;
@@ -132,7 +133,7 @@ export interface FactsByCode {
   'connection.hostNotFound': 'host';
   'connection.unreachable': 'program' | 'target';
   'connection.timeout': 'isAccepted' | 'stage';
-  'connection.lost': 'stage';
+  'connection.lost': 'milliseconds' | 'stage';
   'connection.notEtcd': 'alert' | 'answer';
   'connection.noGrpc': 'version';
   'connection.tunnelDown': 'program' | 'target';
@@ -159,7 +160,8 @@ export interface FactsByCode {
   'revision.compacted': 'compactRevision' | 'revision';
   'revision.future': 'current' | 'revision';
   'revision.tooFarBack': 'revision';
-  'cluster.noLeader': 'reachable' | 'unreachable' | 'voters';
+  'watch.behind': 'revision';
+  'cluster.noLeader': 'isQuorumLost' | 'reachable' | 'unreachable' | 'voters';
   'cluster.replaced': 'actual' | 'revision';
   'message.tooLarge': 'limit' | 'maxItems';
   'message.notAskedFor': 'maxBytes' | 'maxItems' | 'size';

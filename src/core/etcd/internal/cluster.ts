@@ -13,16 +13,17 @@ import {
   throwIfAborted,
   throwUnless,
 } from '../../base/errors';
+import { isListOfProxies } from '../intermediary';
 import { Authentication, type Credentials } from './authentication';
 import { type CheckedConnection, ClusterHistory } from './clusterHistory';
-import { authenticateMethod } from './clusterMessages';
+import { authenticateMethod, memberListMethod } from './clusterMessages';
 import { rangeMethod } from './keyValueMessages';
 import type { MemberChannel } from './memberChannel';
 import type { MemberStream } from './memberStream';
 import { OperationLimit } from './operationLimit';
 import { askMember, type MemberAnswer, readWhileAlive } from './readWhileAlive';
 import { isLearnerRefusal, isServiceError, translateError, translateUnreadable } from './translateError';
-import { MemberOrder, tryMembers } from './tryMembers';
+import { MemberOrder, type MemberTrial, tryMembers } from './tryMembers';
 import { encodeRequest, type Method } from './wire';
 
 export interface CallSettings {
@@ -32,6 +33,8 @@ export interface CallSettings {
   readonly facts?: ErrorFacts;
   /** Verifies right before the call that the cluster still has the same history. */
   readonly isCritical?: boolean;
+  /** See `CheckedConnection`. */
+  readonly mayHideRestart?: boolean;
 }
 
 export interface StreamSettings {
@@ -58,10 +61,16 @@ export interface ClusterStream extends MemberStream {
   ask(milliseconds: number): Promise<MemberAnswer | undefined>;
   /** Treats the connection as broken: the next call opens a new one. */
   abandon(): void;
+  /** See `MemberChannel.redial`. */
+  redial(reason: EtcdscopeError): void;
 }
 
 /** The time, in milliseconds, that a member has to return its status while a call to it is not answered. */
 const statusMilliseconds = 1000;
+
+/** Milliseconds: the shortest time limit that is recognized, and how much the ages of two streams can differ. */
+const minStreamLimit = 5000;
+const streamLimitTolerance = 1000;
 
 /** The connection to one member. */
 interface Route {
@@ -73,12 +82,16 @@ interface Route {
 interface AttemptSettings extends CallSettings {
   /** True if a different member can handle the call, so that it ends as soon as this one stops responding. */
   readonly canMove?: boolean;
+  /** True if any member will do, so that a new connection is worth a try if this one leads to a member in trouble. */
+  readonly mayRedial?: boolean;
 }
 
 export class Cluster {
   readonly authentication: Authentication;
   readonly operationLimit = new OperationLimit();
   private readonly order: MemberOrder;
+  /** The age at which a stream last broke, and when, in milliseconds. */
+  private brokenStream: { readonly age: number; readonly time: number } | undefined;
 
   constructor(
     private readonly channels: readonly MemberChannel[],
@@ -117,9 +130,9 @@ export class Cluster {
       await this.findWorkingMember(key, settings);
     }
     return this.signedIn(settings, token =>
-      tryMembers(this.order.members, { ...settings, isWrite: method.isWrite }, (channel, canMove) =>
+      this.tryAnyMember({ ...settings, isWrite: method.isWrite }, token, (channel, canMove) =>
         this.prefer(channel, key !== undefined, () =>
-          this.attemptInHistory(channel, method, request, token, { ...settings, canMove }),
+          this.attemptInHistory(channel, method, request, token, { ...settings, canMove, mayRedial: true }),
         ),
       ),
     );
@@ -175,11 +188,19 @@ export class Cluster {
     throwIfAborted(settings.signal);
     const metadata = createMetadata(token, settings.needsLeader);
     const facts = { endpoint: channel.endpoint.url, ...settings.facts };
+    const openedAt = performance.now();
+    const explainFailure = (error: Error) => {
+      const problem = this.withTimeLimit(explainEnd(error, facts), performance.now() - openedAt);
+      if (hasCode(problem, 'cluster.noLeader')) {
+        channel.redial(client, problem);
+      }
+      return problem;
+    };
     const stream = channel.stream(client, {
       path,
       metadata,
       onMessage: settings.onMessage,
-      onEnd: error => settings.onEnd(error && explainEnd(error, facts)),
+      onEnd: error => settings.onEnd(error && explainFailure(error)),
     });
     return {
       ...stream,
@@ -187,6 +208,7 @@ export class Cluster {
       token,
       ask: milliseconds => askMember(channel, client, metadata, milliseconds),
       abandon: () => channel.abandon(client),
+      redial: reason => channel.redial(client, reason),
     };
   }
 
@@ -239,6 +261,40 @@ export class Cluster {
     }
   }
 
+  /**
+   * Adds the age of a stream to its error if the stream before broke at the same age. That is the time limit of a proxy:
+   * Traefik 3 ends every request after 60 seconds by default.
+   */
+  private withTimeLimit(error: EtcdscopeError, age: number): EtcdscopeError {
+    if (error.code !== 'connection.lost' || age < minStreamLimit) {
+      return error;
+    }
+    const before = this.brokenStream;
+    // Streams that were opened together also break together when a member stops.
+    const isLimit =
+      before &&
+      Math.abs(age - before.age) < streamLimitTolerance &&
+      performance.now() - age > before.time - streamLimitTolerance;
+    this.brokenStream = { age, time: performance.now() };
+    return isLimit
+      ? new EtcdscopeError(error.code, { ...error.facts, milliseconds: Math.round(age) }, { cause: error.cause })
+      : error;
+  }
+
+  /** As {@link tryMembers} with all endpoints. If none has a leader, finds out whether that means a lost quorum. */
+  private tryAnyMember<Response>(
+    trial: MemberTrial,
+    token: string | undefined,
+    send: (channel: MemberChannel, canMove: boolean) => Promise<Response>,
+  ): Promise<Response> {
+    const countVoters = async (channel: MemberChannel) => {
+      const settings = { timeoutMilliseconds: statusMilliseconds, signal: trial.signal };
+      const list = await this.attempt(channel, memberListMethod, undefined, token, settings);
+      return isListOfProxies(list) ? undefined : list.members.filter(({ isLearner }) => !isLearner).length;
+    };
+    return tryMembers(this.order.members, { ...trial, countVoters }, send);
+  }
+
   /** Finds a member that responds with the agreement of a quorum, so that the next call begins with it. */
   private async findWorkingMember(key: Uint8Array, { signal, facts }: CallSettings): Promise<void> {
     const settings = { timeoutMilliseconds: this.callMilliseconds, signal, facts };
@@ -274,9 +330,14 @@ export class Cluster {
     const connection: CheckedConnection = {
       client,
       send: (sent, message) => this.exchange(route, sent, message, settings),
-      ask: (sent, message) => this.exchange(route, sent, message, { timeoutMilliseconds: this.callMilliseconds }),
+      ask: (sent, message) =>
+        this.exchange(route, sent, message, {
+          timeoutMilliseconds: this.callMilliseconds,
+          mayRedial: settings.mayRedial,
+        }),
       signal: settings.signal,
       isCritical: settings.isCritical,
+      mayHideRestart: settings.mayHideRestart,
     };
     return this.history.call(connection, method, request);
   }
@@ -300,7 +361,11 @@ export class Cluster {
         ? await send(settings.signal)
         : await readWhileAlive({ signal: settings.signal, needsLeader, canMove, ask }, send);
     } catch (error) {
-      throw await explain(error, { isWrite: method.isWrite, timeoutMilliseconds, facts, ask });
+      const problem = await explain(error, { isWrite: method.isWrite, timeoutMilliseconds, facts, ask });
+      if (settings.mayRedial && hasCode(problem, 'cluster.noLeader', 'call.timeout')) {
+        channel.redial(client, problem);
+      }
+      throw problem;
     }
     try {
       return method.decode(bytes, request);
@@ -315,9 +380,9 @@ export class Cluster {
     const facts = { username: username.replace(/:.*/s, ':…') };
     const settings = { timeoutMilliseconds: this.callMilliseconds, facts };
     const request = { name: username, password };
-    return tryMembers(this.order.members, { ...settings, isWrite: false }, (channel, canMove) =>
+    return this.tryAnyMember({ ...settings, isWrite: false }, undefined, (channel, canMove) =>
       this.prefer(channel, true, () =>
-        this.attempt(channel, authenticateMethod, request, undefined, { ...settings, canMove }),
+        this.attempt(channel, authenticateMethod, request, undefined, { ...settings, canMove, mayRedial: true }),
       ),
     );
   }

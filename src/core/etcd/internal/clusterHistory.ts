@@ -27,6 +27,8 @@ export interface CheckedConnection {
   readonly signal?: AbortSignal;
   /** Checks the history right before the call, even if this connection was checked before. */
   readonly isCritical?: boolean;
+  /** Checks the connection as if it were new, because a proxy can hide that the member has restarted. */
+  readonly mayHideRestart?: boolean;
 }
 
 /**
@@ -42,6 +44,8 @@ interface Witness {
   readonly revision: bigint;
   readonly digest: string;
 }
+
+type WitnessedWrite = Pick<KeyValue, 'key' | 'modRevision'> & { readonly value?: Uint8Array | undefined };
 
 export class ClusterHistory {
   private readonly ends = new Emitter<EtcdscopeError>();
@@ -79,6 +83,10 @@ export class ClusterHistory {
     const key = method.agreedKey?.(request);
     if (!this.mark) {
       this.first = connection.client;
+    }
+    if (connection.mayHideRestart) {
+      this.checks.delete(connection.client);
+      this.first = undefined;
     }
     if (key && (connection.isCritical || (method.isWrite && connection.client !== this.first))) {
       await withSignal(this.check(connection, key, connection.isCritical), connection.signal);
@@ -185,15 +193,16 @@ export class ClusterHistory {
     return check;
   }
 
-  private keepWitness({ memberId }: ResponseHeader, keyValues: readonly KeyValue[]): void {
-    let latest: KeyValue | undefined;
+  /** Processes the writes that a read or a watch has returned. */
+  keepWitness({ memberId }: ResponseHeader, keyValues: readonly WitnessedWrite[]): void {
+    let latest: WitnessedWrite | undefined;
     for (const each of keyValues) {
       // An empty value can be one that was not requested.
-      if (each.value.length > 0 && each.modRevision > (latest?.modRevision ?? this.witness?.revision ?? 0n)) {
+      if (each.value?.length && each.modRevision > (latest?.modRevision ?? this.witness?.revision ?? 0n)) {
         latest = each;
       }
     }
-    if (latest) {
+    if (latest?.value) {
       const { key, modRevision: revision, value } = latest;
       this.witness = { memberId, key: new Uint8Array(key), revision, digest: digestOfValue(value) };
     }

@@ -68,7 +68,8 @@ export class KineStore extends EtcdStore {
       return [{ type, key, modRevision, ...state, ...earlier }];
     };
     const range = rangeEnd ? prefixRange(directoryAround(options)) : {};
-    for await (const updates of super.watch({ ...options, ...range, startRevision, isProgressEarly: true })) {
+    const ofKine = { isProgressEarly: true, isSingleServer: true };
+    for await (const updates of super.watch({ ...options, ...range, ...ofKine, startRevision })) {
       const translated = updates.flatMap(translate);
       if (translated.length > 0) {
         yield translated;

@@ -28,7 +28,18 @@ export interface UnaryCall extends EncodedRequest {
   readonly signal?: AbortSignal;
 }
 
+/**
+ * Milliseconds between two new connections that only try to reach a different member. They double, because without a
+ * quorum no member does better.
+ */
+const minRedialPause = 50;
+const maxRedialPause = 8000;
+
 export class MemberChannel {
+  private redialPause = 0;
+  private redialedAt = Number.NEGATIVE_INFINITY;
+  /** Why a client was given up. gRPC would throw an error without a code for a further call on it. */
+  private readonly abandoned = new WeakMap<Client, EtcdscopeError>();
   private client: Client | undefined;
   private connecting: Promise<Client> | undefined;
   private readonly closing = new AbortController();
@@ -67,6 +78,7 @@ export class MemberChannel {
    */
   unary(client: Client, call: UnaryCall): Promise<Uint8Array> {
     throwIfAborted(call.signal);
+    this.throwIfAbandoned(client);
     const link = this.linkOf(client);
     return new Promise((resolve, reject) => {
       const pending = client.makeUnaryRequest<Uint8Array, Uint8Array>(
@@ -118,6 +130,7 @@ export class MemberChannel {
     if (this.closing.signal.aborted) {
       throw this.closedError();
     }
+    this.throwIfAbandoned(client);
     const stream = openMemberStream(client, {
       ...call,
       onEnd: error => {
@@ -144,10 +157,27 @@ export class MemberChannel {
   }
 
   /** Closes this client, so that the next call opens a new connection, whatever state gRPC reports for the old one. */
-  abandon(client: Client): void {
+  abandon(client: Client, reason = new EtcdscopeError('connection.lost', { endpoint: this.endpoint.url })): void {
     if (this.client === client) {
+      this.abandoned.set(client, reason);
       this.hangUp();
     }
+  }
+
+  /**
+   * Abandons a client whose member has no leader or lags, because a load balancer can lead a new connection to a
+   * different member. Pending calls continue.
+   */
+  redial(client: Client, reason: EtcdscopeError): void {
+    const elapsed = performance.now() - this.redialedAt;
+    // Closing a connection can end a port forward (kubernetes/kubernetes#111825).
+    if (this.client !== client || this.options.transport || elapsed < this.redialPause) {
+      return;
+    }
+    const isRepeated = elapsed < 2 * maxRedialPause;
+    this.redialPause = isRepeated ? Math.min(this.redialPause * 2, maxRedialPause) : minRedialPause;
+    this.redialedAt = performance.now();
+    this.abandon(client, hasCode(reason, 'cluster.noLeader') ? reason : undefined);
   }
 
   /** @param reason The error of all pending and later calls. Defaults to `connection.closed`. */
@@ -159,6 +189,14 @@ export class MemberChannel {
       cancel();
     }
     this.hangUp();
+  }
+
+  private throwIfAbandoned(client: Client): void {
+    const reason = this.abandoned.get(client);
+    if (reason) {
+      const { endpoint } = reason.facts;
+      throw new EtcdscopeError(reason.code, { endpoint });
+    }
   }
 
   private linkOf(client: Client): Link {

@@ -39,6 +39,7 @@ const codeByMessage: readonly (readonly [RegExp, ErrorCode])[] = [
   // Messages of gRPC: of grpc-go on the server and of grpc-js on the client.
   [/^(grpc: received|trying to send) message .*larger than max/, 'request.tooLarge'],
   [/^Received message (larger than max|that decompresses to a size larger than)/, 'message.tooLarge'],
+  [/^Received RST_STREAM/, 'connection.lost'],
   [/^Received HTTP status code 413/, 'request.tooLarge'],
   [/^Received HTTP status code/, 'connection.notEtcd'],
   [/^unknown (service|method)/, 'connection.notEtcd'],

@@ -1,4 +1,4 @@
-import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../../base/errors';
+import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../base/errors';
 import { pause } from '../../base/timers';
 import type { MemberChannel } from './memberChannel';
 import { isLearnerRefusal } from './translateError';
@@ -63,11 +63,13 @@ export class MemberOrder {
   }
 }
 
-interface MemberTrial {
+export interface MemberTrial {
   readonly isWrite: boolean;
   /** The timeout of the call, which also limits the time to wait for a leader. */
   readonly timeoutMilliseconds: number;
   readonly signal?: AbortSignal | undefined;
+  /** Asks a member without a leader for the number of voting members. Returns undefined if a proxy hides it. */
+  readonly countVoters?: (member: MemberChannel) => Promise<number | undefined>;
 }
 
 /**
@@ -76,11 +78,11 @@ interface MemberTrial {
  * its full time only if no other member responds.
  * @param send `canMove` is true if the call can be abandoned as soon as its member stops responding.
  * @throws {EtcdscopeError} the most specific failure; `cluster.noLeader` has fact `unreachable`, the endpoints of the
- * members that could not be reached.
+ * members that could not be reached, and `isQuorumLost` if too few other members are left for a quorum.
  */
 export async function tryMembers<Response>(
   members: readonly MemberChannel[],
-  { isWrite, timeoutMilliseconds, signal }: MemberTrial,
+  { isWrite, timeoutMilliseconds, signal, countVoters }: MemberTrial,
   send: (member: MemberChannel, canMove: boolean) => Promise<Response>,
 ): Promise<Response> {
   const order = [...members];
@@ -117,7 +119,20 @@ export async function tryMembers<Response>(
       }
     }
   }
-  throw mostSpecific(failures);
+  const failure = mostSpecific(failures);
+  const [leaderless] = withoutLeader;
+  const voters =
+    leaderless && (await countVoters?.(leaderless).catch(error => void throwIfUnexpected(error, 'cancelled')));
+  if (failure.code === 'cluster.noLeader' && voters && voters - countFailedMembers(failures) <= voters / 2) {
+    throw new EtcdscopeError(failure.code, { ...failure.facts, isQuorumLost: true }, { cause: failure.cause });
+  }
+  throw failure;
+}
+
+/** Returns the number of endpoints that have no leader or cannot be reached. A load balancer counts as one member. */
+function countFailedMembers(failures: readonly EtcdscopeError[]): number {
+  const failed = failures.filter(failure => failure.code === 'cluster.noLeader' || isSilence(failure));
+  return new Set(failed.flatMap(({ facts }) => facts.endpoint ?? [])).size;
 }
 
 async function connectSoon(member: MemberChannel, signal: AbortSignal | undefined): Promise<void> {

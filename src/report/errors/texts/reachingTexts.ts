@@ -47,6 +47,12 @@ export function reachingTexts(): ErrorTexts<'connection' | 'auth'> {
     'connection.lost': {
       summary: l10n.t('connection lost'),
       sentence: ({ cluster, fact }) =>
+        ending(fact('milliseconds'), milliseconds =>
+          l10n.t(
+            'Streams to {cluster} keep ending after {seconds} seconds, which is probably the time limit of a proxy.',
+            { cluster, seconds: String(Math.round(Number(milliseconds) / 1000)) },
+          ),
+        ) ??
         sentences(
           l10n.t('The connection to {cluster} was lost during the call.', { cluster }),
           fact('outcome') === 'unknown' ? undefined : l10n.t('Try again.'),

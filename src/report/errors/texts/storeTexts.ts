@@ -3,11 +3,11 @@ import { kineSentence } from '../../kineSentence';
 import { numberText, withSuggestion } from '../../messageText';
 import { nameCommand } from '../../nameCommand';
 import { describeDoubt } from '../../protectionTexts';
-import { type ErrorTexts, ending, reportedReason, sentences, withoutFullStop } from './errorText';
+import { type ErrorSubject, type ErrorTexts, ending, reportedReason, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about calls to a cluster. */
 export function storeTexts(): ErrorTexts<
-  'store' | 'key' | 'lease' | 'revision' | 'cluster' | 'message' | 'request' | 'call'
+  'store' | 'key' | 'lease' | 'revision' | 'cluster' | 'message' | 'request' | 'call' | 'watch'
 > {
   return {
     'store.notLive': {
@@ -181,25 +181,21 @@ export function storeTexts(): ErrorTexts<
         ),
     },
     'cluster.noLeader': {
-      summary: l10n.t('no quorum'),
-      sentence: ({ cluster, key, fact }) =>
-        sentences(
-          ending(fact('reachable'), reachable =>
-            l10n.t('{cluster} has lost its quorum: {reachable} of {voters} voting members reachable.', {
-              cluster,
-              reachable,
-              voters: fact('voters') ?? '?',
-            }),
-          ) ?? l10n.t('Quorum is lost: {cluster} has no leader.', { cluster }),
-          fact('key') === undefined
-            ? l10n.t('Writes and linearizable reads are blocked.')
-            : l10n.t('{key} cannot be read or written.', { key }),
-          ending(fact('unreachable'), endpoints =>
-            l10n.t('Start the members that are not reachable: {endpoints}.', { endpoints }),
-          ) ?? l10n.t('Start the members that are down, and check the network between the members.'),
-          // A member can save its data without a quorum.
-          fact('key') === undefined ? l10n.t('To read keys until then, save a snapshot and open it.') : undefined,
+      summary: l10n.t('no leader'),
+      sentence: subject => (subject.fact('isQuorumLost') ? explainLostQuorum(subject) : explainMissingLeader(subject)),
+    },
+    'watch.behind': {
+      summary: l10n.t('behind the cluster'),
+      sentence: ({ cluster }) =>
+        l10n.t(
+          'The watch of {cluster} has not received the latest writes. Its member lags behind the others, or a proxy has lost the watch.',
+          { cluster },
         ),
+    },
+    'watch.slept': {
+      summary: l10n.t('paused by sleep'),
+      sentence: ({ cluster }) =>
+        l10n.t('The watch of {cluster} was paused, probably because this computer was asleep.', { cluster }),
     },
     'cluster.tooManyRequests': {
       summary: l10n.t('overloaded'),
@@ -360,4 +356,36 @@ function revisionsText(expected: string | undefined, actual: string | undefined)
   return expected === '0'
     ? l10n.t('It did not exist before and was created at revision {actual}.', { actual })
     : l10n.t('It was read at revision {expected} and is now at revision {actual}.', { expected, actual });
+}
+
+type LeaderSubject = ErrorSubject<'isQuorumLost' | 'key' | 'reachable' | 'unreachable' | 'voters'>;
+
+function explainLostQuorum({ cluster, key, fact }: LeaderSubject): string {
+  return sentences(
+    ending(fact('reachable'), reachable =>
+      l10n.t('{cluster} has lost its quorum: {reachable} of {voters} voting members reachable.', {
+        cluster,
+        reachable,
+        voters: fact('voters') ?? '?',
+      }),
+    ) ?? l10n.t('Quorum is lost: {cluster} has no leader.', { cluster }),
+    fact('key') === undefined
+      ? l10n.t('Writes and linearizable reads are blocked.')
+      : l10n.t('{key} cannot be read or written.', { key }),
+    ending(fact('unreachable'), endpoints =>
+      l10n.t('Start the members that are not reachable: {endpoints}.', { endpoints }),
+    ) ?? l10n.t('Start the members that are down, and check the network between the members.'),
+    // A member can save its data without a quorum.
+    fact('key') === undefined ? l10n.t('To read keys until then, save a snapshot and open it.') : undefined,
+  );
+}
+
+function explainMissingLeader({ cluster, key, fact }: LeaderSubject): string {
+  return sentences(
+    l10n.t('The member that answered for {cluster} has no leader.', { cluster }),
+    ending(fact('key'), () => l10n.t('{key} cannot be read or written there.', { key })),
+    l10n.t('It is unknown whether the other members have a quorum. Run {command} to ask them.', {
+      command: nameCommand('health'),
+    }),
+  );
 }

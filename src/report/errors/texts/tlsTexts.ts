@@ -127,6 +127,8 @@ function explainUnknownAuthority({ cluster, caFile, fact }: ErrorSubject<'field'
       l10n.t(
         'Use that certificate as the CA certificate. With --auto-tls, it is fixtures/client/cert.pem in the data directory of each member.',
       ),
+      // Traefik answers a TLS handshake with a certificate of its own, even on an entry point without TLS.
+      file === undefined ? l10n.t('If this is a proxy without TLS, begin the endpoint with http://.') : undefined,
     );
   }
   if (file === undefined) {

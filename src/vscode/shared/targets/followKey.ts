@@ -54,7 +54,7 @@ async function followKey(
   signal.addEventListener('abort', () => clearTimeout(timer), { once: true });
   while (!signal.aborted) {
     try {
-      for await (const updates of store.watch({ key, signal })) {
+      for await (const updates of store.watch({ key, isVerified: true, signal })) {
         // A watch that is live again does not report what happened before, so `live` counts as a change.
         if (updates.some(({ type }) => type === 'put' || type === 'delete' || type === 'live')) {
           timer ??= setTimeout(() => {

@@ -111,12 +111,11 @@ function commandForExternalChange(uri: vscode.Uri, externalChange: ExternalChang
   };
 }
 
-function commandForOutage(connectionId: string, { code }: EtcdscopeError): vscode.Command {
+function commandForOutage(connectionId: string, { facts }: EtcdscopeError): vscode.Command {
   return {
-    title:
-      code === 'cluster.noLeader'
-        ? l10n.t('$(error)\u00a0Quorum lost, value may be outdated · Show Members')
-        : l10n.t('$(error)\u00a0Cluster not reachable · Show Members'),
+    title: facts.isQuorumLost
+      ? l10n.t('$(error)\u00a0Quorum lost, value may be outdated · Show Members')
+      : l10n.t('$(error)\u00a0Cluster not reachable · Show Members'),
     tooltip: l10n.t('Changes cannot be saved. They stay in the editor: save them when the cluster is available again.'),
     command: commands.showDashboard,
     arguments: [{ connectionId }],

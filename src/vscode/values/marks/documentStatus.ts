@@ -123,8 +123,8 @@ function externalChangeText({ kind }: ExternalChange): string {
   return { changed: l10n.t('Outdated'), deleted: l10n.t('Deleted'), expired: l10n.t('Deleted With Its Lease') }[kind];
 }
 
-function outageText({ code }: EtcdscopeError): string {
-  return code === 'cluster.noLeader' ? l10n.t('Quorum Lost') : l10n.t('Not Reachable');
+function outageText({ facts }: EtcdscopeError): string {
+  return facts.isQuorumLost ? l10n.t('Quorum Lost') : l10n.t('Not Reachable');
 }
 
 function readOnlyText(connection: Connection): string {

@@ -176,7 +176,7 @@ async function* mergeWatches(
   const ending = new AbortController();
   const parts = all.map((options): Part => {
     const signal = AbortSignal.any(presentItems([ending.signal, options.signal]));
-    const updates = watch({ ...options, silentMilliseconds, signal })[Symbol.asyncIterator]();
+    const updates = watch({ ...options, silentMilliseconds, isVerified: false, signal })[Symbol.asyncIterator]();
     return { updates, coming: askNext(updates), events: [], reached: options.startRevision ?? 0n };
   });
   let isLive = false;

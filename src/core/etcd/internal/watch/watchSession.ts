@@ -1,7 +1,8 @@
 import { setImmediate as othersRun } from 'node:timers/promises';
 import { onAbort } from '../../../base/abortSignals';
-import { EtcdscopeError, hasCode } from '../../../base/errors';
+import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../base/errors';
 import { laterRevision } from '../../../base/keyValue';
+import { pause } from '../../../base/timers';
 import type { WatchOptions, WatchUpdate } from '../../watchKeys';
 import type { Cluster } from '../cluster';
 import type { ResponseHeader } from '../header';
@@ -10,6 +11,7 @@ import { translateUnreadable, translateWords } from '../translateError';
 import { type WatchAnswer, WatchResponseReader, watchIdOfAll } from './watchMessages';
 import { WatchPosition } from './watchPosition';
 import { WatchStream } from './watchStream';
+import { WatchVerifier } from './watchVerifier';
 
 export interface WatchTimeouts {
   /**
@@ -37,6 +39,9 @@ const turnMilliseconds = 10;
  */
 const maxReplayedWithPrevious = 2000n;
 
+/** A server sends up to this many revisions at once. A stream that begins further back can be silent for long. */
+const minReplayedRevisions = 1000n;
+
 /** A stream and the current position in it. */
 interface Reading {
   readonly stream: WatchStream;
@@ -45,6 +50,16 @@ interface Reading {
   /** An error that occurred while there were still updates to deliver. */
   failure?: unknown;
   isProgressReliable: boolean;
+  /** Fires when the stream is closed. */
+  readonly signal: AbortSignal;
+  /** The revision of the latest progress response, reliable or not. */
+  reportedRevision?: bigint;
+  /** True while the consumer waits for the next message. */
+  isDrained?: boolean;
+  /** The latest confirmation that was not delivered yet. */
+  confirmedAt?: number | undefined;
+  /** The `live` of a stream that follows one that was behind. It is delivered once this stream has done better. */
+  withheld?: WatchUpdate | undefined;
 }
 
 /** The state of a watch across all its streams. */
@@ -71,6 +86,8 @@ export class WatchSession {
    * reported.
    */
   private isChangingStreams = false;
+  /** True if the verifier has ended the last stream. */
+  private wasRejected = false;
 
   constructor(
     private readonly cluster: Cluster,
@@ -104,7 +121,8 @@ export class WatchSession {
       answerMilliseconds: this.timeouts.answer,
     });
     const forget = onAbort(signal, () => stream.fail(new EtcdscopeError('cancelled')));
-    const reading: Reading = { stream, isProgressReliable: false };
+    const closing = new AbortController();
+    const reading: Reading = { stream, isProgressReliable: false, signal: closing.signal };
     void stream.isProgressReliable().then(isReliable => {
       reading.isProgressReliable = isReliable;
     });
@@ -122,6 +140,7 @@ export class WatchSession {
       }
     } finally {
       forget();
+      closing.abort();
       stream.close();
     }
   }
@@ -143,6 +162,10 @@ export class WatchSession {
     const updates: WatchUpdate[] = [];
     try {
       while (updates.length < maxInBatch) {
+        if (reading.confirmedAt !== undefined) {
+          updates.push(...this.takeWithheld(reading), { type: 'confirmed', time: reading.confirmedAt });
+          reading.confirmedAt = undefined;
+        }
         const response = takeResponse(reading);
         if (!response) {
           if (updates.length > 0) {
@@ -152,8 +175,11 @@ export class WatchSession {
           if (reading.stream.takeSignOfLife() && completeRevision !== undefined) {
             return [{ type: 'progress', revision: completeRevision, isBusy: true }];
           }
+          reading.isDrained = true;
           await reading.stream.untilWaiting();
+          reading.isDrained = false;
         } else if (response.hasEvents) {
+          updates.push(...this.takeWithheld(reading));
           const isLarge = this.readEvents(response, reading.stream, updates);
           if (isLarge) {
             return updates;
@@ -183,15 +209,17 @@ export class WatchSession {
       updates.push(event);
     }
     this.cluster.history.reached(events.at(-1)?.modRevision ?? 0n);
+    if (this.options.isVerified) {
+      // The last event is enough, and a digest for each would slow a flood down.
+      this.cluster.history.keepWitness(response.answer.header, events.slice(-1));
+    }
     this.isBehind = false;
     return updates.length > 0 && !response.isAtEnd;
   }
 
   /** Returns the update for the consumer, if there is one. */
-  private async readAnswer(
-    answer: WatchAnswer,
-    { stream, isProgressReliable }: Reading,
-  ): Promise<WatchUpdate | undefined> {
+  private async readAnswer(answer: WatchAnswer, reading: Reading): Promise<WatchUpdate | undefined> {
+    const { stream, isProgressReliable } = reading;
     const { revision } = answer.header;
     if (answer.isCanceled) {
       throw await this.explainCancel(answer, stream);
@@ -202,15 +230,18 @@ export class WatchSession {
       this.position.created(revision);
       const isContinued = this.isChangingStreams;
       this.begin(revision);
-      if (isContinued) {
-        return undefined;
+      if (this.options.isVerified) {
+        void this.verify(reading, revision);
       }
-      return {
+      const live = {
         type: 'live',
         revision: laterRevision(revision, this.position.completeRevision ?? 0n),
         endpoint: stream.endpoint,
-      };
+      } as const;
+      reading.withheld = this.wasRejected ? live : undefined;
+      return isContinued || this.wasRejected ? undefined : live;
     }
+    reading.reportedRevision = revision;
     this.isBehind = false;
     if (this.options.isProgressEarly) {
       return { type: 'progress', revision: laterRevision(revision, this.position.completeRevision ?? 0n) };
@@ -220,6 +251,51 @@ export class WatchSession {
       this.position.progressed(revision);
     }
     return { type: 'progress', revision: this.position.completeRevision ?? revision };
+  }
+
+  private takeWithheld(reading: Reading): readonly WatchUpdate[] {
+    const { withheld } = reading;
+    reading.withheld = undefined;
+    this.wasRejected = false;
+    return withheld ? [withheld] : [];
+  }
+
+  /**
+   * Confirms a stream until it is closed, and ends it if that fails. Never rejects.
+   * @param newest The revision of the member when it created the watch.
+   */
+  private async verify(reading: Reading, newest: bigint): Promise<void> {
+    const { stream, signal } = reading;
+    const { key, rangeEnd, isSingleServer } = this.options;
+    const interval = this.timeouts.silent;
+    const reachedRevision = () => laterRevision(this.position.completeRevision ?? 0n, reading.reportedRevision ?? 0n);
+    const confirm = (time: number) => {
+      reading.confirmedAt = time;
+      stream.interrupt();
+    };
+    if (isSingleServer) {
+      await confirmWhileAnswering(stream, confirm, interval, signal);
+      return;
+    }
+    const verifier = new WatchVerifier(
+      this.cluster,
+      {
+        endpoint: stream.endpoint,
+        reachedRevision,
+        isDrained: () => reading.isDrained === true,
+        requestProgress: () => stream.requestProgress(),
+        hasReportedProgress: () => reading.reportedRevision !== undefined,
+        confirm,
+      },
+      { range: { key, rangeEnd }, interval, isReplaying: newest - reachedRevision() > minReplayedRevisions, signal },
+    );
+    const error = await verifier.run().catch((cause: unknown) => cause);
+    if (!signal.aborted) {
+      const failure = isEtcdscopeError(error) ? error : new EtcdscopeError('call.failed', {}, { cause: error });
+      this.wasRejected = true;
+      stream.redial(failure);
+      stream.fail(failure);
+    }
   }
 
   /** Called when a server at this revision begins to send. */
@@ -275,6 +351,22 @@ export class WatchSession {
     return this.isDenialDoubted
       ? error
       : new EtcdscopeError('auth.tokenExpired', { endpoint, revision }, { cause: error });
+  }
+}
+
+/** A stream that is silent for too long ends itself. */
+async function confirmWhileAnswering(
+  stream: WatchStream,
+  confirm: (time: number) => void,
+  interval: number,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    const time = Date.now();
+    if (await stream.isAnswering()) {
+      confirm(time);
+    }
+    await pause(interval, signal);
   }
 }
 

@@ -50,6 +50,7 @@ export class WatchStream {
   private constructor(
     private readonly silentMilliseconds: number,
     private readonly answerMilliseconds: number,
+    private readonly endsAfterSleep: boolean,
   ) {
     this.clock = setInterval(() => this.look(), Math.min(checkMilliseconds, silentMilliseconds / 2));
     this.clock.unref();
@@ -57,7 +58,7 @@ export class WatchStream {
 
   /** @throws {EtcdscopeError} if the member cannot be reached, or the user cannot sign in. */
   static async open(cluster: Cluster, member: number, options: WatchStreamOptions): Promise<WatchStream> {
-    const watch = new WatchStream(options.silentMilliseconds, options.answerMilliseconds);
+    const watch = new WatchStream(options.silentMilliseconds, options.answerMilliseconds, options.isVerified === true);
     try {
       const stream = await cluster.openStream(member, watchPath, {
         signal: options.signal,
@@ -93,12 +94,28 @@ export class WatchStream {
     return answer !== undefined && hasReliableProgress(answer.version);
   }
 
+  /** Returns true if the member responds to a status request. */
+  async isAnswering(): Promise<boolean> {
+    return (await this.stream?.ask(this.answerMilliseconds)) !== undefined;
+  }
+
+  requestProgress(): void {
+    if (!this.isOver) {
+      this.stream?.send(encodeWatchProgress());
+    }
+  }
+
+  /** Makes the next stream use a new connection, which a load balancer can lead to a different member. */
+  redial(reason: EtcdscopeError): void {
+    this.stream?.redial(reason);
+  }
+
   /**
-   * Resolves when {@link take} returns a message or {@link takeSignOfLife} returns true.
+   * Resolves when {@link take} returns a message or {@link takeSignOfLife} returns true, or after {@link interrupt}.
    * @throws {EtcdscopeError} the reason why the stream ended, after all messages that arrived before were taken.
    */
   async untilWaiting(): Promise<void> {
-    while (this.waiting.length === 0 && !this.hasShownLife) {
+    if (this.waiting.length === 0 && !this.hasShownLife) {
       if (this.failure) {
         throw this.failure;
       }
@@ -106,6 +123,11 @@ export class WatchStream {
         this.wake = resolve;
       });
     }
+  }
+
+  /** Ends a call of {@link untilWaiting}. */
+  interrupt(): void {
+    this.wake?.();
   }
 
   /**
@@ -168,6 +190,11 @@ export class WatchStream {
     const wallClock = Date.now();
     const hasSlept = wallClock - this.lastCheckAt > this.silentMilliseconds + 2 * checkMilliseconds;
     this.lastCheckAt = wallClock;
+    if (hasSlept && this.endsAfterSleep) {
+      // The connection has probably not survived, and waiting for its silence would take ten seconds.
+      this.stream?.abandon();
+      this.fail(new EtcdscopeError('watch.slept', { endpoint: this.endpoint }));
+    }
     if (!this.stream || this.isPaused || this.isOver || this.isAskingAgain) {
       return;
     }
@@ -178,7 +205,7 @@ export class WatchStream {
       }
     } else if (hasSlept || now - this.receivedAt >= this.silentMilliseconds) {
       this.requestedAt = now;
-      this.stream.send(encodeWatchProgress());
+      this.requestProgress();
     }
   }
 
