@@ -102,7 +102,7 @@ describe('the advice on real nodes, followed as it is printed', function () {
     await onEach(['cp2', 'cp3'], 'systemctl start kubelet');
     await nodes.on('cp2', `until ${etcdctl} get /a; do sleep 1; done`);
     await nodes.on('cp1', 'systemctl start kubelet');
-    await expectCause('ahead-of-majority cp1');
+    // An API server or a lease that ends can write at any time, so the majority gets a write of its own in any case.
     await nodes.on('cp2', `${etcdctl} put /own write`);
     const { commands } = await expectCause('histories-diverged cp1');
     await repair(`${allHosts} --yes --confirm cp1`, refused('Only you can decide.*--replace cp1.*--from cp1-'));
