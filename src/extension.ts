@@ -17,11 +17,11 @@ import { register as registerMaintenance } from '#vscode/maintenance/register';
 import { register as registerRecovery } from '#vscode/recovery/register';
 import { register as registerSearch } from '#vscode/search/register';
 import { createAtRestValues } from '#vscode/shared/atRest/createAtRestValues';
-import { PlaintextSecrets } from '#vscode/shared/atRest/plaintextSecrets';
 import { onFirstUse } from '#vscode/shared/commandRegistry';
 import { createConnections } from '#vscode/shared/connections/createConnections';
 import { Log } from '#vscode/shared/log';
 import { restoreTabs } from '#vscode/shared/panels/registerTabs';
+import { Selection } from '#vscode/shared/selection';
 import type { Services } from '#vscode/shared/services';
 import { registerMissingDocuments } from '#vscode/shared/targets/keyUri';
 import { createKeyChanges } from '#vscode/shared/writes/keyChanges';
@@ -51,17 +51,23 @@ export function activate(context: vscode.ExtensionContext): void {
   const later = import('#vscode/shared/afterActivation');
   const recentWrites = later.then(part => new part.RecentWrites());
   const journal = later.then(part => own(new part.Journal(connections, memory)));
+  const selection = new Selection();
+  const facts = own(
+    onFirstUse(async () => {
+      const { WindowFacts } = await import('#vscode/shared/facts/windowFacts');
+      return new WindowFacts({ connections, selection, log }, memory);
+    }),
+  );
   const services: Services = {
     extensionUri: context.extensionUri,
     log,
     connections,
-    clusterStatus: own(onFirstUse(async () => new (await later).ClusterStatus(connections, memory))).get,
+    facts: facts.get,
     journal: () => journal,
     keyChanges,
     atRest,
-    plaintextSecrets: new PlaintextSecrets(),
     recentWrites: () => recentWrites,
-    selection: { targets: () => [] },
+    selection,
   };
 
   own(registerConnections({ ...connectionServices, ...services, memory }));

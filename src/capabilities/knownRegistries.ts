@@ -1,5 +1,6 @@
 import { bytesFromText } from '#core/base/bytes';
 import { throwIfUnanswered, throwUnless } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
 import { findRegistries, hasKubernetesRegistry, registriesAmong } from '#core/health/findRegistries';
 import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
 import { prefixesOfBoth } from '#core/kubernetes/registryObjects';
@@ -39,6 +40,20 @@ export async function storesKubernetes(reader: KeyspaceReader): Promise<boolean 
     searches.delete(reader);
   }
   return result;
+}
+
+/**
+ * Returns those of the {@link knownRegistries} that have namespaces or Secrets.
+ * @throws any error of the reader.
+ */
+export async function listUsedRegistries(reader: KeyspaceReader): Promise<readonly string[]> {
+  const registries = (await knownRegistries(reader)).slice(0, maxRangesTogether / 2);
+  // Counting a whole registry would walk the index of all its keys.
+  const requests = registries.flatMap(registry =>
+    ['namespaces', 'secrets'].map(name => ({ ...prefixRange(bytesFromText(`${registry}/${name}/`)), countOnly: true })),
+  );
+  const counts = (await reader.ranges(requests)).map(({ count }) => count);
+  return registries.filter((_, index) => counts.slice(2 * index, 2 * index + 2).some(count => count > 0));
 }
 
 /**

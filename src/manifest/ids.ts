@@ -94,7 +94,6 @@ export const settings = {
 
 /** Names of the data that VS Code stores for the extension between windows. */
 export const memoryKeys = {
-  encryptionVerdicts: 'encryptionVerdicts',
   keyRollouts: 'keyRollouts',
   keyRolloutFiles: 'keyRolloutFiles',
 } as const;

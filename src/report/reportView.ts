@@ -283,7 +283,7 @@ export interface ReportView<Own extends Button = never> {
   readonly finder?: ReportAction<Own>;
   readonly verdict: Verdict;
   readonly verdictActions?: readonly ReportAction<Own>[];
-  /** The answer to a second question, below the first. It is less urgent, but its level can be worse. */
+  /** Not in a tab: the answer to a second question, below the first. It is less urgent, but its level can be worse. */
   readonly secondVerdict?: Verdict;
   /** True if the command line ends with 1, even if the verdict is only a warning. */
   readonly hasFailed?: boolean;

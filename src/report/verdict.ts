@@ -1,5 +1,7 @@
 /** The headline of a report. It is good only as far as everything was examined. */
 
+import { withoutPeriod } from './sentences';
+
 export type Level = 'good' | 'information' | 'warning' | 'bad';
 
 interface Wording {
@@ -32,4 +34,16 @@ export function goodIfSeen<Seen extends boolean>(
 export function unconfirmed(verdict: Verdict): NotGoodVerdict {
   const { sentence, detail, level } = verdict;
   return { sentence, detail, level: level === 'good' ? 'information' : level };
+}
+
+/**
+ * Returns one headline for two answers: the first, with the second as the beginning of its detail. It is good only if
+ * both are.
+ */
+export function joinVerdicts(first: Verdict, second: Verdict | undefined): Verdict {
+  if (!second) {
+    return first;
+  }
+  const detail = [`${withoutPeriod(second.sentence)}.`, first.detail, second.detail].filter(Boolean).join(' ');
+  return { ...(second.level === 'good' ? first : unconfirmed(first)), detail };
 }

@@ -4,9 +4,8 @@ import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '#core/base/er
 import type { EtcdStore, Timeouts } from '#core/etcd/etcdStore';
 import type { EtcdOptions } from '#core/etcd/openEtcd';
 import type { TlsOptions } from '#core/etcd/tlsOptions';
-import type { ClusterCondition } from '#core/health/clusterCondition';
 import { type ConnectionConfiguration, wayText } from '#report/connectionConfiguration';
-import type { OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
+import type { ConditionOptions, ConditionReading, OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
 import { readPemFile } from './readPemFile';
 import type { RemoteAccess, RemoteTools } from './tunnels/openRemote';
 
@@ -168,24 +167,31 @@ function chooseTimeouts(tools: OpeningTools): Timeouts {
  * Returns the condition of a cluster. An outage counts only if it outlasts an election. The second check asks all
  * members, including those that are not endpoints of the connection, so that the members that are down can be named.
  */
-async function findCondition(store: EtcdStore, signal: AbortSignal): Promise<ClusterCondition> {
+async function findCondition(
+  store: EtcdStore,
+  { signal, asksAllMembers }: ConditionOptions,
+): Promise<ConditionReading> {
   if (store.isKine) {
     const outage = await store.status({ signal }).then(
       () => undefined,
       (error: unknown) => error,
     );
     throwIfAborted(signal);
-    return { unreachable: [], ...(isOutage(outage) && { outage }) };
+    return { condition: { unreachable: [], ...(isOutage(outage) && { outage }) } };
   }
   // Most commands never ask for the condition, so they do not load this.
   const { collectMembers } = await import('#core/health/collectMembers');
-  const { judgeClusterCondition: conditionOf } = await import('#core/health/clusterCondition');
-  const condition = conditionOf(await collectMembers(store, { isBrief: true, areEndpointsEnough: true, signal }));
-  if (!condition.outage) {
-    return condition;
+  const { judgeClusterCondition } = await import('#core/health/clusterCondition');
+  const read = async (areEndpointsEnough: boolean) => {
+    const facts = await collectMembers(store, { isBrief: true, areEndpointsEnough, signal });
+    return { condition: judgeClusterCondition(facts), facts };
+  };
+  const reading = await read(!asksAllMembers);
+  if (!reading.condition.outage) {
+    return reading;
   }
   await sleep(electionMilliseconds);
-  return conditionOf(await collectMembers(store, { isBrief: true, signal }));
+  return read(false);
 }
 
 /** Adds the path of the file to a TLS error. `core` knows the purpose of the file, but not its path. */

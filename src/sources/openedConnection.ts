@@ -1,16 +1,29 @@
 import type { ClusterSource, Source } from '#capabilities/source';
 import type { HistoryMark } from '#core/etcd/historyMark';
 import type { ClusterCondition } from '#core/health/clusterCondition';
+import type { ClusterFacts } from '#core/health/healthFacts';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 
 /** The password of a user, or the passphrase of a private key. */
 export type SecretKind = 'password' | 'passphrase';
 
+export interface ConditionOptions {
+  readonly signal: AbortSignal;
+  /** Also asks the members that are not among the endpoints of the connection. */
+  readonly asksAllMembers: boolean;
+}
+
+export interface ConditionReading {
+  readonly condition: ClusterCondition;
+  /** What it follows from. Absent for kine, which has no members. */
+  readonly facts?: ClusterFacts;
+}
+
 /** An open source, and how to close it. */
 export interface OpenedConnection<Kind extends Source = Source> {
   readonly source: Kind;
   /** Checks the members of a live cluster. Rejects only with `cancelled`. */
-  findCondition?(signal: AbortSignal): Promise<ClusterCondition>;
+  findCondition?(options: ConditionOptions): Promise<ConditionReading>;
   /** Also ends running calls. */
   close(): void;
 }

@@ -80,6 +80,7 @@ export function visiblePage() {
   const [, { send, received }] = [...pages].findLast(([panel]) => panel.visible) ?? assert.fail('No tab is visible.');
   return {
     post: (name: string, data?: unknown) => send?.({ type: 'event', name, data }),
+    navigate: (page: string) => send?.({ type: 'navigate', page }),
     lastEvent: (name: string): unknown => {
       const message = received.get(name);
       return message?.type === 'event' ? message.data : undefined;
@@ -192,12 +193,34 @@ export function statusBarTexts(): readonly string[] {
   return [...shownItems].map(({ text }) => text);
 }
 
+/** Returns the tooltip of the entry with a text, as it reads. */
+export function statusBarTooltip(text: string): string {
+  const { tooltip = '' } = [...shownItems].find(item => item.text.includes(text)) ?? {};
+  return (typeof tooltip === 'string' ? tooltip : tooltip.value).replaceAll('&nbsp;', ' ').replaceAll('\\', '');
+}
+
 export async function waitForStatus(text: string): Promise<void> {
   await eventually(`'${text}' in the status bar`, () => assertSome(statusBarTexts(), each => each.includes(text)));
 }
 
 export function treeView(id: string): vscode.TreeView<unknown> {
   return (views.get(id) ?? assert.fail(`The view ${id} does not exist.`)).view;
+}
+
+/** Returns the description of a row, which is found by the labels from the top. Loads the levels on the way. */
+export async function describeRow(id: string, ...labels: readonly string[]): Promise<string> {
+  const { provider } = views.get(id) ?? assert.fail(`The view ${id} does not exist.`);
+  let row: unknown;
+  let description = '';
+  for (const label of labels) {
+    const rows = (await provider.getChildren(row)) ?? [];
+    const items = await Promise.all(rows.map(each => provider.getTreeItem(each)));
+    const index = items.findIndex(item => item.label === label);
+    assert.ok(index >= 0, `No row ${label} among ${items.map(item => item.label)}`);
+    row = rows[index];
+    description = String(items[index]?.description ?? '');
+  }
+  return description;
 }
 
 /** Waits until a view is visible and has a text in its title, its message or its top rows. */

@@ -8,10 +8,9 @@ import * as vscode from 'vscode';
 import { extensionId } from '#manifest/ids';
 import { connectedTo, sourceOver } from '#test/support/sources';
 import { createAtRestValues } from '#vscode/shared/atRest/createAtRestValues';
-import { PlaintextSecrets } from '#vscode/shared/atRest/plaintextSecrets';
-import { ClusterStatus } from '#vscode/shared/connections/clusterStatus';
 import type { Connection, Connections } from '#vscode/shared/connections/connection';
 import type { Log } from '#vscode/shared/log';
+import { Selection } from '#vscode/shared/selection';
 import type { Services } from '#vscode/shared/services';
 import { Journal } from '#vscode/shared/storedJournal';
 import { createKeyChanges } from '#vscode/shared/writes/keyChanges';
@@ -32,6 +31,8 @@ export function servicesOver(
     onDidChangeList: () => nothing,
     onDidChangeState: () => nothing,
     onDidChangeCondition: () => nothing,
+    onDidReadMembers: () => nothing,
+    updateCondition: () => undefined,
     follow: () => nothing,
     check: async () => undefined,
     reader: async () => reader,
@@ -47,12 +48,11 @@ export function servicesOver(
     extensionUri: extension.extensionUri,
     log,
     connections,
-    clusterStatus: async () => new ClusterStatus(connections),
+    facts: () => Promise.reject(new Error('A test creates its own store, and disposes of it.')),
     journal: async () => new Journal(connections, { get: () => undefined, update: async () => undefined }),
     keyChanges: createKeyChanges(),
     atRest: createAtRestValues({ connections, log }),
-    plaintextSecrets: new PlaintextSecrets(),
     recentWrites: async () => recentWrites,
-    selection: { targets: () => [] },
+    selection: new Selection(),
   };
 }

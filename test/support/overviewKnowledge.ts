@@ -1,9 +1,9 @@
-import type { ClusterKnowledge } from '#capabilities/health/overview/overviewView';
+import type { OverviewKnowledge } from '#capabilities/health/overview/overviewView';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { storedKeys } from './kubernetesA';
 
 /** Returns what an Overview knows of a connected cluster. */
-export function knowledge(known: Partial<ClusterKnowledge>): ClusterKnowledge {
+export function knowledge(known: Partial<OverviewKnowledge>): OverviewKnowledge {
   const wording = { connections: { all: [] } };
   const now = Math.max(known.live?.takenAt ?? 0, known.health?.kind === 'examined' ? known.health.facts.takenAt : 0);
   return { name: 'production', state: 'connected', kept: {}, changes: [], thresholds: {}, wording, now, ...known };

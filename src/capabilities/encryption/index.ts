@@ -1,10 +1,11 @@
 /** The capabilities of this subject, and what `src/vscode/encryption` uses of their parts. */
 export { type AuditInput, auditCapability, type CheckedAudit } from './audit/auditCapability';
-export { auditDocument, figuresOf } from './audit/auditDocument';
+export { auditDocument } from './audit/auditDocument';
 export { AuditRows } from './audit/auditRows';
 export { type AuditRequest, auditedReader, planAudit } from './audit/auditScope';
 export { type AuditButton, type UnfinishedAudit, unfinishedView } from './audit/auditTabView';
-export type { AuditFigure, SavedVerdict } from './audit/auditView';
+export type { SavedVerdict } from './audit/auditView';
+export { readingOfAudit, summarizeAudit, withCurrentSecrets } from './audit/currentAudit';
 export {
   checkSecretName,
   isWrittenByAll,

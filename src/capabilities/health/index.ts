@@ -1,16 +1,7 @@
 /** The capabilities of this subject, and what `src/vscode/health` uses of their parts. */
 
-export { inOrderOfNames, memberKey, memberName } from '../memberFacts';
 export { healthCapability } from './checks/healthCapability';
-export {
-  decideVerdict,
-  type HealthOutcome,
-  isAnyMemberDown,
-  keysReadAt,
-  type OutdatedReason,
-  storesKubernetes,
-  takenAtOf,
-} from './checks/healthOutcome';
+export { decideVerdict, type HealthOutcome, isOfOutage, storesKubernetes, takenAtOf } from './checks/healthOutcome';
 export { healthPage } from './checks/healthReportView';
 export { healthSummary } from './checks/healthSummary';
 export { verdictReason, verdictWord } from './checks/healthVerdict';
@@ -20,8 +11,5 @@ export { hasUnraisedRestore } from './checks/unraisedRestore';
 export { loadCapability } from './load/loadCapability';
 export { type ClusterView, clusterView, lastKnownView } from './members/dashboardView';
 export { membersCapability } from './members/membersCapability';
-export type { KnownMember } from './members/oneMemberView';
 export { memberText, statusJson } from './members/statusJson';
-export type { OverviewButton } from './overview/overviewView';
-export { type ClusterKnowledge, isHealthOvertaken, overviewView } from './overview/overviewView';
-export { recountedAudit } from './overview/savedTiles';
+export { type OverviewButton, type OverviewKnowledge, overviewView } from './overview/overviewView';

@@ -1,13 +1,15 @@
 /** Whether a cluster is reachable and has a quorum. */
+
 import { EtcdscopeError, isOutage } from '../base/errors';
 import { errorOfFact } from './fact';
 import type { ClusterFacts, MemberFacts } from './healthFacts';
+import { findCutOff } from './judgeMembers';
 import { hasAlarm, hasProvenQuorum, isDown } from './quorum';
 
 /** Whether a cluster is reachable and has a quorum. */
 export interface ClusterCondition {
   /**
-   * Why writes and linearizable reads are blocked; absent if they are not. `cluster.noLeader` has the facts `reachable`
+   * Why writes and linearizable reads are blocked; absent if they are not. With `isQuorumLost`, `cluster.noLeader` has `reachable`
    * and `voters`, the numbers of voting members, and `unreachable`, the names of the unreachable ones.
    */
   readonly outage?: EtcdscopeError;
@@ -18,6 +20,8 @@ export interface ClusterCondition {
   readonly alarm?: EtcdscopeError;
   /** Names of the members that were asked and did not answer. */
   readonly unreachable: readonly string[];
+  /** Names of the members that answer, but cannot reach the quorum that others have. Absent if there are none. */
+  readonly cutOff?: readonly string[];
 }
 
 const maxMembersNamed = 10;
@@ -26,7 +30,8 @@ export function judgeClusterCondition(facts: ClusterFacts): ClusterCondition {
   const unreachable = facts.members.filter(isDown).map(nameOf).sort();
   const outage = outageOf(facts, unreachable.slice(0, maxMembersNamed).join(', '));
   const alarm = alarmOf(facts);
-  return { unreachable, ...(outage && { outage }), ...(alarm && { alarm }) };
+  const cutOff = findCutOff(facts).map(nameOf).sort();
+  return { unreachable, ...(cutOff.length > 0 && { cutOff }), ...(outage && { outage }), ...(alarm && { alarm }) };
 }
 
 function alarmOf(facts: ClusterFacts): EtcdscopeError | undefined {
@@ -45,14 +50,21 @@ function outageOf({ members, memberList, quorum }: ClusterFacts, unreachable: st
     return undefined;
   }
   const outage = reached.map(({ linearizableRead }) => errorOfFact(linearizableRead.problem)).find(isOutage);
-  const isQuorumLost =
-    quorum && (outage?.code === 'cluster.noLeader' || quorum.reachable + quorum.notAsked < quorum.quorum);
+  // A member without a leader can be cut off from the others, so those that were not asked can still have a quorum.
+  const maxAgreeing = outage?.code === 'cluster.noLeader' ? 0 : (quorum?.reachable ?? 0);
+  const isQuorumLost = quorum && maxAgreeing + quorum.notAsked < quorum.quorum;
   if (!outage || !isQuorumLost) {
     return outage;
   }
   const { reachable, voters } = quorum;
   const { endpoint } = outage.facts;
-  return new EtcdscopeError('cluster.noLeader', { endpoint, reachable, voters, ...(unreachable && { unreachable }) });
+  return new EtcdscopeError('cluster.noLeader', {
+    endpoint,
+    isQuorumLost,
+    reachable,
+    voters,
+    ...(unreachable && { unreachable }),
+  });
 }
 
 function nameOf({ name, clientUrls, peerUrls }: MemberFacts): string {

@@ -179,7 +179,7 @@ export async function collectFacts(store: EtcdReader, options: CollectFactsOptio
  */
 export async function collectKineFacts(
   store: EtcdReader,
-  { signal, isLight, skipsKeys }: CollectFactsOptions = {},
+  { signal, isLight }: CollectFactsOptions = {},
 ): Promise<HealthFacts> {
   const takenAt = Date.now();
   const started = performance.now();
@@ -194,7 +194,7 @@ export async function collectKineFacts(
   const [status, oldest, sampled] = await Promise.all([
     settleAsFact(store.status({ signal })),
     settleAsFact(oldestRevision(store, key, currentRevision, { signal })),
-    skipsKeys ? { reader: store } : sampleKeyspace(store, deadline, signal, isLight ? { maxBytes: maxLightBytes } : {}),
+    sampleKeyspace(store, deadline, signal, isLight ? { maxBytes: maxLightBytes } : {}),
   ]);
   const absent = notAskedFact('notWanted');
   const facts: HealthFacts = {

@@ -331,8 +331,6 @@ export interface HealthFacts extends ClusterFacts {
   readonly unavailableApis?: readonly UnavailableApi[];
   /** The revision at which the longest-running API server has registered its address; absent if none has. */
   readonly apiServersSince?: bigint;
-  /** Set if the facts about keys are those of an earlier check: its time, in milliseconds since 1970. */
-  readonly keysReadAt?: number;
   /** Absent in a light check. */
   readonly webhooks?: WebhookFacts;
   /** The caller adds this, from a search for leftovers. Absent in a light check, and without Kubernetes. */

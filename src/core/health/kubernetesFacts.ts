@@ -11,9 +11,8 @@ import type { LevelChild } from '../keyspace/levelChild';
 import { readRangesInBatches } from '../keyspace/limitedReader';
 import { listLevel } from '../keyspace/listLevel';
 import { describeRegistryKey, registryPrefixes, resourceNameOf, usualDirectories } from '../kubernetes/registryPath';
-import type { Fact } from './fact';
 import { findRegistries } from './findRegistries';
-import type { HealthFacts, KubernetesFacts, ResourceFacts } from './healthFacts';
+import type { KubernetesFacts, ResourceFacts } from './healthFacts';
 import type { Directory, SamplingOptions } from './internal/kubernetes/sampling';
 import { isSecrets, readsAtOnce, Sampling } from './internal/kubernetes/sampling';
 
@@ -207,29 +206,4 @@ export function resourceOf(key: Uint8Array, registries: readonly string[] = []):
   const prefixes = [...registryPrefixes, ...registries.map(registry => registry.slice(0, -1))];
   const described = describeRegistryKey(key, prefixes);
   return described && resourceNameOf(described);
-}
-
-const keyFactNames = [
-  'kubernetes',
-  'valueSizes',
-  'otherPrefixes',
-  'membersWithoutNode',
-  'unavailableApis',
-  'webhooks',
-  'apiServersSince',
-  'objectProblems',
-] as const satisfies readonly (keyof HealthFacts)[];
-
-/**
- * Returns all that a check knows from the keys, for a later check that skips them. Undefined if they could not be read.
- */
-export function reusableKeyFacts(facts: HealthFacts): Partial<HealthFacts> | undefined {
-  const hasFailed = (fact?: Fact<unknown>) => fact?.problem && !fact.problem.code.startsWith('auth.');
-  if (!facts.valueSizes || hasFailed(facts.kubernetes) || hasFailed(facts.valueSizes)) {
-    return undefined;
-  }
-  return {
-    ...Object.fromEntries(keyFactNames.map(name => [name, facts[name]])),
-    keysReadAt: facts.keysReadAt ?? facts.takenAt,
-  };
 }

@@ -74,7 +74,7 @@ async function check(
   const progress = { title: l10n.t("Checking the backups of '{0}'", shortened(connection.name)) };
   const answer = await runInWindow(services, checkBackupsCapability, source, { drill }, progress);
   if (connection.backups) {
-    (await services.clusterStatus()).keep(connection, 'backupCheck', {
+    (await services.facts()).keep(connection, 'backupCheck', {
       ...answer.report.verdict,
       summary: findNewest(answer.result)?.name,
     });

@@ -69,7 +69,7 @@ export async function save(services: Services, target: unknown): Promise<void> {
   }
   const isDoubtful = saved.isQuorumLost || saved.differingSource !== undefined || !!saved.saved.disagreement;
   const kept = { level: isDoubtful ? 'warning' : 'good', sentence: basename(path) } as const;
-  (await services.clusterStatus()).keep(connection.configuration, 'backup', kept);
+  (await services.facts()).keep(connection.configuration, 'backup', kept);
   await showResult(saved);
 }
 

@@ -176,11 +176,12 @@ async function requireFile(path: string): Promise<void> {
  * @param canBeBroken Offers files that could not be opened, too, and write-ahead logs.
  */
 export async function chooseSnapshot(
-  { connections }: Pick<SnapshotServices, 'connections'>,
+  services: Pick<SnapshotServices, 'connections' | 'selection'>,
   target: unknown,
   title: string,
   { canBeBroken = false } = {},
 ): Promise<Connection | undefined> {
+  const { connections } = services;
   if (isConnectionTarget(target)) {
     const connection = connections.find(target.connectionId);
     return connection?.configuration.file && connection;
@@ -190,7 +191,7 @@ export async function chooseSnapshot(
   const active = connections.all.find(each => each.configuration.id === connectionOfActiveTab() && applies(each));
   return (
     active ??
-    pickConnection(connections, {
+    pickConnection(services, {
       title,
       applies,
       none: l10n.t('No snapshot is open.'),

@@ -30,7 +30,7 @@ interface FileStatus {
 export async function statusReportKind(
   services: SnapshotServices,
 ): Promise<ReportKind<FileStatus, PlainButton<'incident'>>> {
-  const results = await services.clusterStatus();
+  const results = await services.facts();
   return {
     icon: 'archive',
     title: snapshotStatusCapability.title,

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { allClustersText, type Urgency } from '#capabilities/health/shared/clusterSummary';
 import type { Disposable } from '#core/base/disposable';
 import { commands } from '#manifest/commands';
-import type { ClusterStatus } from '../shared/connections/clusterStatus';
+import type { ClusterStatus } from '../shared/facts/clusterStatus';
 
 /** The row above several clusters, which names the one that needs attention first. */
 export class AllClustersRow implements Disposable {

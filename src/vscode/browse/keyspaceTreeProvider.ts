@@ -11,6 +11,7 @@ import type { KeyspaceModel } from './keyspaceModel';
 import { LevelRequests } from './levelRequests';
 import { rowsOfScope } from './otherRows';
 import type { PlainKeyspaces } from './plainKeyspaces';
+import { RedrawQueue } from './redrawQueue';
 import type { RowDecorations } from './rowDecorations';
 import { type GroupNode, isParentNode, type TreeNode } from './treeNode';
 import { TreePublisher } from './treePublisher';
@@ -21,6 +22,15 @@ const load = () => import('./rows');
 const allClusters: GroupNode = { kind: 'group', connectionId: '', group: '' };
 /** The number of clusters from which it is shown. The rows of two are read as fast as their summary. */
 const manyClusters = 3;
+
+/** What the provider needs of its view. */
+interface ProvidedView {
+  /** Returns false for a collapsed row, and while the view is hidden. */
+  isOpen(row: TreeNode): boolean;
+  /** See `RenewedTreeView`. */
+  countItem(): void;
+  renewIfDue(): boolean;
+}
 
 /** Provides the rows of the model to VS Code as tree items. */
 export class KeyspaceTreeProvider extends DisposableOwner implements vscode.TreeDataProvider<TreeNode> {
@@ -33,6 +43,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
    * expanded.
    */
   private readonly justDisconnected = new Set<string>();
+  private readonly queue = this.disposables.add(new RedrawQueue<TreeNode>(rows => this.drawChanged(rows)));
   private allClustersRow: Promise<AllClustersRow> | undefined;
 
   /** Their code is loaded before the first directory is drawn. */
@@ -44,17 +55,16 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     rowsOf: row => this.rowsOf(row),
     itemOf: row => this.completeItem(row),
     canShowChildren: row => this.canShowChildren(row),
-    redraw: rows => this.changes.fire(rows),
+    redraw: rows => this.queue.add(rows),
     decorate: row => this.decorations?.update(row),
   });
 
   constructor(
     private readonly model: KeyspaceModel,
-    private readonly services: Pick<Services, 'connections' | 'log' | 'clusterStatus'>,
+    private readonly services: Pick<Services, 'connections' | 'log' | 'facts'>,
     private readonly memory: Memory,
     private readonly plain: Pick<PlainKeyspaces, 'isPlain'>,
-    /** Returns false for a collapsed row, and while the view is hidden. */
-    private readonly isOpen: (row: TreeNode) => boolean,
+    private readonly view: ProvidedView,
   ) {
     super();
     const { publisher } = this;
@@ -80,12 +90,26 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     this.changes.fire(node);
   }
 
+  /** Resolves when VS Code knows of all changes of a connection. It cannot reveal a row before that. */
+  async whenPublished(connectionId: string): Promise<void> {
+    await this.publisher.whenPublished(connectionId);
+    this.queue.flush();
+  }
+
+  private drawChanged(rows: TreeNode[]): void {
+    // A renewal draws all rows, so it takes the place of this update.
+    const isRenewed = this.requests.isIdle && this.view.renewIfDue();
+    if (!isRenewed) {
+      this.changes.fire(rows);
+    }
+  }
+
   /** See `PublishedTree`. */
   canShowChildren(row: TreeNode): boolean {
     const parent = this.getParent(row);
     // Listing would connect.
     const isConnected = row.kind === 'group' || this.connections.find(row.connectionId)?.state.kind === 'connected';
-    return isConnected && this.isOpen(row) && (!parent || this.canShowChildren(parent));
+    return isConnected && this.view.isOpen(row) && (!parent || this.canShowChildren(parent));
   }
 
   /** Remembers that a row was expanded or collapsed. */
@@ -151,6 +175,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   async getTreeItem(node: TreeNode): Promise<vscode.TreeItem> {
     const item = await this.requests.item(node, () => this.completeItem(node));
     this.publisher.didDrawItem(node, item);
+    this.view.countItem();
     return item;
   }
 
@@ -192,8 +217,8 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
           return rows.groupItem(node, this.publisher.isExpanded(node));
         }
         this.allClustersRow ??= this.services
-          .clusterStatus()
-          .then(status => this.disposables.add(new rows.AllClustersRow(status, () => this.changes.fire(node))));
+          .facts()
+          .then(({ status }) => this.disposables.add(new rows.AllClustersRow(status, () => this.changes.fire(node))));
         return (await this.allClustersRow).item();
       case 'problem':
         return rows.problemItem(node, connections);

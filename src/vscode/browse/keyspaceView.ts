@@ -16,6 +16,7 @@ import type { KeyspaceModel } from './keyspaceModel';
 import { KeyspaceTreeProvider } from './keyspaceTreeProvider';
 import type { RowLocation, RowTarget } from './locateRow';
 import { PlainKeyspaces } from './plainKeyspaces';
+import { RenewedTreeView } from './renewedTreeView';
 import {
   type ConnectionNode,
   isParentNode,
@@ -82,7 +83,7 @@ const rowsBelow = 8;
 
 /** The view in the sidebar, and the methods that change its selection. */
 export class KeyspaceView extends DisposableOwner {
-  private readonly view: vscode.TreeView<TreeNode>;
+  private readonly view: RenewedTreeView<TreeNode>;
   private readonly followed: FollowedConnections;
   private readonly connecting = new Set<string>();
   private readonly provider: KeyspaceTreeProvider;
@@ -92,6 +93,7 @@ export class KeyspaceView extends DisposableOwner {
   readonly onDidChangeShown = this.shownChanges.event;
   readonly showsRowDetails = showsRowDetails;
   private lastReveal: Promise<void> = Promise.resolve();
+  private runningReveals = 0;
   private lastSelected: readonly TreeNode[] = [];
   /**
    * The connection that the user has turned to last, with a click or a command. The selection decides where a command
@@ -119,10 +121,14 @@ export class KeyspaceView extends DisposableOwner {
       }),
     );
     this.provider = this.disposables.add(
-      new KeyspaceTreeProvider(model, services, memory, plain, row => this.view.visible && !this.collapsed.has(row)),
+      new KeyspaceTreeProvider(model, services, memory, plain, {
+        isOpen: row => this.view.visible && !this.collapsed.has(row),
+        countItem: () => this.view.countItem(),
+        renewIfDue: () => this.runningReveals === 0 && this.view.renewIfDue(),
+      }),
     );
     this.view = this.disposables.add(
-      vscode.window.createTreeView(views.keyspace, {
+      new RenewedTreeView(views.keyspace, {
         treeDataProvider: this.provider,
         dragAndDropController: dragAndDrop(services),
         showCollapseAll: true,
@@ -136,6 +142,8 @@ export class KeyspaceView extends DisposableOwner {
         if (row && row !== this.selecting) {
           this.choose(row.connectionId);
         }
+        // A group of connections has no id.
+        services.selection.update(row?.connectionId || undefined);
       }),
       connections.onDidChangeState(connection => this.openConnection(connection)),
       connections.onDidChangeList(() => this.followShown()),
@@ -143,14 +151,15 @@ export class KeyspaceView extends DisposableOwner {
         this.followShown();
         this.shownChanges.fire();
       }),
-      this.view.onDidCollapseElement(({ element }) => {
+      this.view.onDidCollapse(element => {
         this.collapsed.add(element);
         this.provider.setExpanded(element, false);
         // Its count may have changed while it was expanded.
+        showCountAgain(element);
         model.showRows(element.kind === 'connection' ? [] : [element]);
         this.shownChanges.fire();
       }),
-      this.view.onDidExpandElement(({ element }) => {
+      this.view.onDidExpand(element => {
         this.collapsed.delete(element);
         this.provider.setExpanded(element, true);
         this.shownChanges.fire();
@@ -163,6 +172,8 @@ export class KeyspaceView extends DisposableOwner {
 
   /** Checks the clusters while the view is visible, because the rows of their connections show their condition. */
   private followShown(): void {
+    this.services.selection.isViewVisible = this.view.visible;
+    this.services.selection.update();
     const shown = this.view.visible ? this.services.connections.all.filter(isCluster) : [];
     this.followed.set(new Set(shown.map(({ configuration }) => configuration.id)));
     if (shown.length > 0) {
@@ -183,7 +194,7 @@ export class KeyspaceView extends DisposableOwner {
   }
 
   /** The parts of the tree view that the commands use. */
-  get tree(): Pick<vscode.TreeView<TreeNode>, 'selection' | 'onDidChangeSelection' | 'visible'> {
+  get tree(): Pick<RenewedTreeView<TreeNode>, 'selection' | 'onDidChangeSelection' | 'visible'> {
     return this.view;
   }
 
@@ -258,7 +269,8 @@ export class KeyspaceView extends DisposableOwner {
   /** Lists a row again. The user has asked for it, so the counts of expanded rows are updated as well. */
   async refresh(node: ParentNode): Promise<void> {
     await this.model.refresh(node);
-    await this.provider.publisher.whenPublished(node.connectionId);
+    showCountAgain(node);
+    await this.provider.whenPublished(node.connectionId);
     this.provider.redraw(this.model.connectionNode(node.connectionId));
   }
 
@@ -300,7 +312,7 @@ export class KeyspaceView extends DisposableOwner {
    * different connection: see {@link choose}.
    */
   async select(node: TreeNode, { expand = false, preserveFocus = false } = {}): Promise<void> {
-    await this.provider.publisher.whenPublished(node.connectionId);
+    await this.provider.whenPublished(node.connectionId);
     // While rows are being updated, for example after connecting, VS Code loses a selection, or rejects because it
     // lacks the row.
     for (let attempts = 0; attempts < maxRevealAttempts; attempts++) {
@@ -354,15 +366,23 @@ export class KeyspaceView extends DisposableOwner {
         return;
       }
       this.selecting = options.select ? node : undefined;
+      this.runningReveals++;
       try {
         await this.view.reveal(node, options);
       } finally {
+        this.runningReveals--;
         this.selecting = undefined;
       }
     };
     const reveal = () => attempt().then(undefined, attempt);
     this.lastReveal = this.lastReveal.then(reveal, reveal);
     return this.lastReveal;
+  }
+}
+
+function showCountAgain(row: TreeNode): void {
+  if (row.kind === 'prefix') {
+    row.isCountHidden = false;
   }
 }
 

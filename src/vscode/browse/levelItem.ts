@@ -33,10 +33,13 @@ export function prefixItem(
   );
   item.id = nodeId(node);
   item.iconPath = new vscode.ThemeIcon(icon);
-  // The number is first, because a narrow view cuts off the end.
-  const counts = [numberText(node.count), ...describeProblems(node, isExpanded)];
-  item.description = presentItems([...counts, note !== undefined && shortened(node.name)]).join(' · ');
-  const sentences = [keysText(node.count), ...describeProblems(node, isExpanded)];
+  const hasCount = !(isExpanded && node.isCountHidden);
+  const age = node.outdatedSince !== undefined && l10n.t('not current');
+  const problems = describeProblems(node, isExpanded);
+  // The number is before the problems, because a narrow view cuts off the end.
+  const words = [age, hasCount && numberText(node.count), ...problems, note !== undefined && shortened(node.name)];
+  item.description = presentItems(words).join(' · ');
+  const sentences = presentItems([age, hasCount && keysText(node.count), ...problems]);
   item.tooltip = tooltipOf(node.prefix, ...sentences);
   const described = describeRegistryKey(node.prefix, etcdPrefixes);
   item.contextValue = tokens('prefix', traits, {
@@ -93,12 +96,12 @@ const rowWidth = 25;
 const minNameLength = 10;
 
 /**
- * Returns the name of a key. If its state is bad, the middle is omitted, because VS Code would cut off the state
+ * Returns the name of a key. If its state needs attention, the middle is omitted, because VS Code would cut off the state
  * instead.
  */
 function keyLabel({ name, details }: KeyNode): string {
   const label = shortened(name);
-  if (!details || !(details.health === 'bad' || details.isCorrupted)) {
+  if (!details || !(details.health === 'bad' || details.isCorrupted || details.isTerminating)) {
     return label;
   }
   const [state = ''] = detailTexts(details, 0);

@@ -20,6 +20,11 @@ export class LevelRequests<Row> {
 
   constructor(private readonly refresh: (parent: Row | undefined) => void) {}
 
+  /** True if all rows that VS Code has requested are sent. */
+  get isIdle(): boolean {
+    return this.pending.size === 0 && this.sending.size === 0;
+  }
+
   /** Passes on the answer to `getChildren`. */
   async rows(parent: Row | undefined, rows: Promise<Row[]>): Promise<Row[]> {
     const overlaps = this.pending.has(parent);

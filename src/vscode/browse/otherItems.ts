@@ -5,7 +5,8 @@ import { presentItems } from '#core/base/collections';
 import { keyText } from '#core/keyspace/keyText';
 import { commands } from '#manifest/commands';
 import { errorSentence, errorSummary, failureSentence } from '#report/errors/errorSentences';
-import { nameText, numberText, shortened } from '#report/messageText';
+import { numberText, shortened } from '#report/messageText';
+import { describeMissingMembers } from '#report/missingMembers';
 import type { Connection, Connections } from '../shared/connections/connection';
 import { connectionItem } from './connectionItem';
 import { describeProblems } from './describeProblems';
@@ -45,19 +46,15 @@ export function problemItem(node: ProblemNode, connections: Pick<Connections, 'a
  * quorum or under an alarm, or if a member is missing.
  */
 export function conditionItem(node: ConnectionNode, connection: Connection): vscode.TreeItem {
-  const { outage, alarm, unreachable = [] } = connection.condition ?? {};
+  const { outage, alarm } = connection.condition ?? {};
   const error = outage ?? alarm;
   if (error) {
     return connectionItem(node, connection, errorSummary(error));
   }
-  const [name, ...others] = unreachable;
-  if (name === undefined) {
+  const text = describeMissingMembers(connection.condition);
+  if (text === undefined) {
     return connectionItem(node, connection);
   }
-  const text =
-    others.length === 0
-      ? l10n.t('{0} not reachable', nameText(name))
-      : l10n.t('{0} members not reachable', numberText(unreachable.length));
   const item = connectionItem(node, connection, text);
   // Nothing is blocked.
   item.iconPath = new vscode.ThemeIcon('warning', new vscode.ThemeColor('editorWarning.foreground'));

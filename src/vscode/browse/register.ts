@@ -37,6 +37,11 @@ export function register(services: Services, memory: Memory): Disposable {
     disposables.add(registerCommand(services, id, handler));
 
   disposables.addAll(
+    vscode.window.onDidChangeActiveTextEditor(editor => {
+      if (editor?.document.uri.scheme === keyScheme) {
+        services.selection.update(editor.document.uri.authority);
+      }
+    }),
     registerTabs(services, 'table', async () => new (await load()).TableTabs(services), {
       openAsTable: (tabs, row) => tabs.open(row),
     }),

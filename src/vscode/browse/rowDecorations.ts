@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '#core/base/disposable';
-import { durationText, keysText } from '#report/messageText';
+import { durationText } from '#report/messageText';
 import { problemTexts } from './describeProblems';
 import { exists, type GroupNode, type KeyNode, nodeId, type PrefixNode, type Problems, type RowMark } from './treeNode';
 
@@ -15,7 +15,7 @@ type Decorated = RowMark['kind'] | 'plaintext' | 'deleted' | 'terminating' | 'co
 /** The maximum number of directories that have a decoration. */
 const maxDirectories = 5000;
 /**
- * As wide as a plus sign. A directory always has a badge, because one that appears would move its buttons under the
+ * As wide as a digit. A directory always has a badge, because one that appears would move its buttons under the
  * pointer.
  */
 const blankBadge = '\u2007';
@@ -23,9 +23,9 @@ const blankBadge = '\u2007';
 const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
   new: () => decoration('+', l10n.t('New just now'), 'gitDecoration.addedResourceForeground'),
   changed: () => decoration('●', l10n.t('Changed just now'), 'gitDecoration.modifiedResourceForeground'),
-  deleted: () => decoration('D', l10n.t('Deleted'), 'disabledForeground'),
-  terminating: () => decoration('T', l10n.t('Terminating'), 'editorWarning.foreground'),
-  // The status needs the room of a badge.
+  // These rows say their state in words, which need the room of a badge.
+  deleted: () => decoration(undefined, l10n.t('Deleted'), 'disabledForeground'),
+  terminating: () => decoration(undefined, l10n.t('Terminating'), 'editorWarning.foreground'),
   unhealthy: () => decoration(undefined, l10n.t('Unhealthy'), 'list.errorForeground'),
   plaintext: () => decoration('!', l10n.t('Not encrypted at rest'), 'list.errorForeground'),
   corrupted: () => decoration('!', l10n.t('Not decodable'), 'list.errorForeground'),
@@ -36,40 +36,24 @@ const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
  * not be drawn again.
  */
 export class RowDecorations extends DisposableOwner {
-  /** VS Code joins the badges of several providers, so a problem does not hide that the count has changed. */
-  private readonly providers = [
-    this.disposables.add(new DecorationProvider(findCountDecoration, () => undefined)),
-    this.disposables.add(new DecorationProvider(findStateDecoration, findKeyDecoration)),
-  ];
-
-  update(row: PrefixNode | GroupNode): void {
-    for (const provider of this.providers) {
-      provider.update(row);
-    }
-  }
-}
-
-class DecorationProvider extends DisposableOwner {
   private readonly changes = this.disposables.add(new vscode.EventEmitter<vscode.Uri>());
   private readonly directories = new LRUCache<string, vscode.FileDecoration>({ max: maxDirectories });
 
-  constructor(
-    private readonly ofDirectory: (row: PrefixNode | GroupNode) => vscode.FileDecoration | undefined,
-    ofKey: (path: string) => vscode.FileDecoration | undefined,
-  ) {
+  constructor() {
     super();
     this.disposables.add(
       vscode.window.registerFileDecorationProvider({
         onDidChangeFileDecorations: this.changes.event,
-        provideFileDecoration: uri =>
-          uri.scheme === scheme ? (this.directories.get(uri.path) ?? ofKey(uri.path)) : undefined,
+        provideFileDecoration: ({ scheme: given, path }) =>
+          given === scheme ? (this.directories.get(path) ?? findKeyDecoration(path)) : undefined,
       }),
     );
   }
 
   update(row: PrefixNode | GroupNode): void {
     const uri = directoryUri(row);
-    const current = this.ofDirectory(row);
+    const { badge = blankBadge, tooltip, color } = findStateDecoration(row) ?? {};
+    const current = new vscode.FileDecoration(badge, tooltip, color);
     if (!isDeepStrictEqual(current, this.directories.get(uri.path))) {
       this.directories.set(uri.path, current);
       this.changes.fire(uri);
@@ -103,7 +87,7 @@ function ageDecoration({ outdatedSince }: PrefixNode): vscode.FileDecoration | u
     return undefined;
   }
   const tooltip = l10n.t('Not current: read {0} ago', durationText(Date.now() - outdatedSince));
-  return decoration('?', tooltip, 'disabledForeground');
+  return decoration(undefined, tooltip, 'disabledForeground');
 }
 
 /** A badge has at most two characters. */
@@ -111,21 +95,6 @@ function problemDecoration(problems: Problems): vscode.FileDecoration {
   const count = problems.unhealthy || problems.plaintext;
   const tooltip = l10n.t('Among the objects that were read: {0}', problemTexts(problems).join(', '));
   return decoration(count > 99 ? '!' : String(count), tooltip, 'list.errorForeground');
-}
-
-/** Returns what must be added to the count in the row, such as "+3". */
-function findCountDecoration(row: PrefixNode | GroupNode): vscode.FileDecoration | undefined {
-  if (row.kind === 'group') {
-    return undefined;
-  }
-  const { count, drawnCount = count } = row;
-  const difference = Math.abs(count - drawnCount);
-  if (difference === 0) {
-    return findStateDecoration(row) ? undefined : new vscode.FileDecoration(blankBadge);
-  }
-  const sign = count > drawnCount ? '+' : '−';
-  const tooltip = l10n.t('Now {0}. Refresh to update the number.', keysText(count));
-  return new vscode.FileDecoration(difference > 9 ? sign : `${sign}${difference}`, tooltip);
 }
 
 export function directoryUri(row: PrefixNode | GroupNode): vscode.Uri {

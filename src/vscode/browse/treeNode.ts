@@ -76,6 +76,8 @@ export interface PrefixNode extends ConnectionTarget {
   countedAt?: bigint | undefined;
   /** The count that VS Code shows. */
   drawnCount?: number;
+  /** True if the row has no count, because that has changed while the row was expanded. See `TreePublisher`. */
+  isCountHidden?: boolean;
   /** When its rows were read, if that is too long ago to take them for current. Milliseconds since 1970. */
   outdatedSince?: number | undefined;
   /** See {@link KeyNode.deletedAt}. */

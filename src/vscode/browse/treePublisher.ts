@@ -4,7 +4,8 @@
  *
  * Drawing a row again makes VS Code forget every row below it until the window has requested them anew, and a menu then
  * passes no row (microsoft/vscode#144250). So an expanded row is drawn again only if its children are different, and
- * only after they are loaded. Its count can lag, which a decoration shows, as it does the problems below it.
+ * only after they are loaded. If only its count changes, it is drawn once more, without a count, until it is collapsed.
+ * A decoration shows the problems below it.
  */
 
 import { keysText } from '#report/messageText';
@@ -63,7 +64,19 @@ export class TreePublisher {
   /** Publishes what has changed in these rows themselves. */
   async publishRows(rows: readonly TreeNode[]): Promise<void> {
     const areOutdated = await Promise.all(rows.map(row => this.isItemOutdated(row)));
-    this.redraw(rows.filter((_, index) => areOutdated[index]));
+    const outdated = rows.filter((_, index) => areOutdated[index]);
+    this.redraw(outdated);
+    for (const row of rows.filter(each => !outdated.includes(each))) {
+      // If its children differ, the row is drawn anyway, with its new count.
+      if (
+        this.hasWrongCount(row) &&
+        (await this.areDrawn(row, await this.tree.rowsOf(row))) &&
+        this.hasWrongCount(row)
+      ) {
+        row.isCountHidden = true;
+        this.redraw([row]);
+      }
+    }
   }
 
   /** Resolves when the changes of a connection are published. VS Code cannot reveal a row before that. */
@@ -103,9 +116,25 @@ export class TreePublisher {
     }
     const rows = await this.tree.rowsOf(row);
     const below = await Promise.all(rows.map(child => this.findOutdated(child)));
-    const drawn = (await this.drawnChildren.get(row)) ?? [];
-    const isSame = rows.length === drawn.length && rows.every((child, index) => isSameRow(child, drawn[index]));
-    return isSame && !isOutdated ? below.flat() : [row];
+    if (isOutdated || !(await this.areDrawn(row, rows))) {
+      return [row];
+    }
+    if (this.hasWrongCount(row)) {
+      row.isCountHidden = true;
+      return [row];
+    }
+    return below.flat();
+  }
+
+  private async areDrawn(parent: TreeNode, rows: readonly TreeNode[]): Promise<boolean> {
+    const drawn = (await this.drawnChildren.get(parent)) ?? [];
+    return rows.length === drawn.length && rows.every((row, index) => isSameRow(row, drawn[index]));
+  }
+
+  private hasWrongCount(row: TreeNode): row is PrefixNode {
+    return (
+      row.kind === 'prefix' && !row.isCountHidden && this.isExpanded(row) && row.count !== (row.drawnCount ?? row.count)
+    );
   }
 
   private async isItemOutdated(row: TreeNode): Promise<boolean> {

@@ -11,7 +11,7 @@ import { extensionId, keyScheme, views } from '#manifest/ids';
 import { isCluster } from '#report/connectionConfiguration';
 import { quoted } from '#report/keyInput';
 import { firstTexts } from '#report/messageText';
-import type { Connection, Connections } from '../shared/connections/connection';
+import type { Connection } from '../shared/connections/connection';
 import { programTools } from '../shared/connections/remotePrompts';
 import { type ConnectionQuestion, connectionOfRow, pickConnection } from '../shared/dialogs/chooseConnection';
 import { confirmDanger } from '../shared/dialogs/confirmation';
@@ -62,7 +62,7 @@ export async function addConnection(services: ConnectionFeatureServices, given?:
 
 export async function editConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
   const title = l10n.t('Edit Connection');
-  const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
+  const connection = await chosenConnection(services, target, { title, applies: isCluster });
   if (connection && isRecord(target) && target.isOnlyName === true) {
     const { id, name } = connection.configuration;
     const newName = acceptedValue(
@@ -78,7 +78,7 @@ export async function editConnection(services: ConnectionFeatureServices, target
 
 export async function removeConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
   const title = l10n.t('Remove Connection');
-  const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
+  const connection = await chosenConnection(services, target, { title, applies: isCluster });
   if (connection !== undefined && (await confirmRemoval(connection))) {
     await services.connectionSettings.remove(connection.configuration.id);
     await services.connectionSecrets.remove(connection.configuration);
@@ -90,7 +90,7 @@ export async function removeConnection(services: ConnectionFeatureServices, targ
  * @returns True if the connection is established.
  */
 export async function connect(services: Services, target: unknown): Promise<boolean> {
-  const connection = await chosenConnection(services.connections, target, {
+  const connection = await chosenConnection(services, target, {
     title: l10n.t('Connect'),
     applies: ({ state }) => state.kind === 'disconnected' || state.kind === 'failed',
     none: l10n.t('Every connection is connected already.'),
@@ -98,8 +98,9 @@ export async function connect(services: Services, target: unknown): Promise<bool
   return connection !== undefined && connectAndReport(services, connection.configuration.id);
 }
 
-export async function disconnect({ connections }: Services, target: unknown): Promise<void> {
-  const connection = await chosenConnection(connections, target, {
+export async function disconnect(services: Services, target: unknown): Promise<void> {
+  const { connections } = services;
+  const connection = await chosenConnection(services, target, {
     title: l10n.t('Disconnect'),
     applies: ({ state }) => state.kind === 'connected' || state.kind === 'connecting',
     none: l10n.t('No connection is connected.'),
@@ -152,9 +153,9 @@ function confirmRemoval({ configuration: { id, name } }: Connection): Promise<bo
 
 /** Returns the connection of the row that a command was called on; otherwise, the one that the user picks. */
 export async function chosenConnection(
-  connections: Connections,
+  services: Pick<Services, 'connections' | 'selection'>,
   target: unknown,
   question: ConnectionQuestion,
 ): Promise<Connection | undefined> {
-  return connectionOfRow(connections, target) ?? pickConnection(connections, question);
+  return connectionOfRow(services.connections, target) ?? pickConnection(services, question);
 }

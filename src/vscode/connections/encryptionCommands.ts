@@ -14,7 +14,7 @@ import { askPluginName, askSocket, askWhetherToCall, socketPath, withPlugin } fr
 /** Asks for the EncryptionConfiguration of a connection, and for the sockets of the KMS plugins in it. */
 export async function setEncryptionConfiguration(services: ConnectionFeatureServices, target: unknown): Promise<void> {
   const title = l10n.t('Set EncryptionConfiguration');
-  const connection = await chosenConnection(services.connections, target, { title });
+  const connection = await chosenConnection(services, target, { title });
   if (!connection) {
     return;
   }
@@ -42,7 +42,7 @@ export async function setEncryptionConfiguration(services: ConnectionFeatureServ
 /** Asks for the socket of a KMS v2 plugin: the one that the target names, or one from the configuration. */
 export async function setKmsPlugin(services: ConnectionFeatureServices, target: unknown): Promise<void> {
   const title = l10n.t('Set KMS Plugin');
-  const connection = await chosenConnection(services.connections, target, { title });
+  const connection = await chosenConnection(services, target, { title });
   if (!connection) {
     return;
   }

@@ -74,7 +74,7 @@ export async function importConnections({ connectionSettings }: ConnectionFeatur
 
 export async function moveToGroup(services: ConnectionFeatureServices, target: unknown): Promise<void> {
   const { connections, connectionSettings } = services;
-  const connection = await chosenConnection(connections, target, {
+  const connection = await chosenConnection(services, target, {
     title: l10n.t('Move to Group'),
     applies: isCluster,
   });

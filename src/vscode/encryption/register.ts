@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '#core/base/disposable';
 import { commands } from '#manifest/commands';
-import { memoryKeys, rawBytesScheme, rolloutScheme } from '#manifest/ids';
+import { rawBytesScheme, rolloutScheme } from '#manifest/ids';
 import { onFirstUse, registerCommand } from '../shared/commandRegistry';
 import { registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
@@ -11,12 +11,12 @@ const load = () => import('.');
 /**
  * Registers the audit of encryption at rest, the raw bytes of a key, and the creation and rollout of
  * EncryptionConfigurations.
- * @param memory Stores the results of audits and the rollouts for the next window.
+ * @param memory Stores the rollouts for the next window.
  */
 export function register(services: Services, memory: vscode.Memento): Disposable {
   const createAudits = async () => {
-    const [{ Audits, VerdictMemory }, status] = await Promise.all([load(), services.clusterStatus()]);
-    return new Audits(services, status, new VerdictMemory(memory));
+    const [{ Audits }, facts] = await Promise.all([load(), services.facts()]);
+    return new Audits(services, facts);
   };
   const createRollouts = async () => {
     const { KeyRollouts, RolloutMemory } = await load();
@@ -29,14 +29,6 @@ export function register(services: Services, memory: vscode.Memento): Disposable
   const rawBytes = onFirstUse(async () => new (await load()).RawBytes(services, uri => rawBytesChanges.fire(uri)));
   return vscode.Disposable.from(
     audits,
-    services.connections.onDidChangeState(({ configuration, state }) => {
-      if (state.kind === 'connected' && memory.get(memoryKeys.encryptionVerdicts) !== undefined) {
-        audits.load().then(
-          tabs => tabs.showSaved(configuration),
-          error => services.log.error('Showing the verdict of an earlier audit', error),
-        );
-      }
-    }),
     rawBytes,
     rawBytesChanges,
     vscode.workspace.registerTextDocumentContentProvider(rawBytesScheme, {

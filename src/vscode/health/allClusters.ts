@@ -3,8 +3,8 @@ import * as vscode from 'vscode';
 import type { Urgency } from '#capabilities/health/shared/clusterSummary';
 import { presentItems } from '#core/base/collections';
 import { shortened } from '#report/messageText';
-import type { ClusterStatus, RankedCluster } from '../shared/connections/clusterStatus';
 import { acceptedItem, createQuickPick, separator } from '../shared/dialogs/dialogs';
+import type { ClusterStatus, RankedCluster } from '../shared/facts/clusterStatus';
 
 interface ClusterItem extends vscode.QuickPickItem {
   readonly connectionId?: string;
@@ -59,16 +59,16 @@ function itemsOf(clusters: readonly RankedCluster[]): readonly ClusterItem[] {
     unchecked: [l10n.t('not checked'), 'question'],
     closed: [l10n.t('not connected'), 'debug-disconnect'],
   };
-  return clusters.flatMap(({ urgency, name, summary, verdicts, connection }, index) => {
+  return clusters.flatMap(({ urgency, name, summary, problems, connection }, index) => {
     const [group, icon] = looks[urgency];
     const before = clusters[index - 1];
-    const problem = verdicts[0]?.problems[0];
+    const [problem] = problems;
     return presentItems([
       before && looks[before.urgency][0] === group ? undefined : separator(group),
       {
         label: shortened(name),
         description: summary,
-        ...(problem !== undefined && urgency !== 'closed' && { detail: shortened(problem) }),
+        ...(problem !== undefined && { detail: shortened(problem) }),
         iconPath: new vscode.ThemeIcon(icon),
         connectionId: connection.configuration.id,
       },

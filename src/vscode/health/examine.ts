@@ -12,8 +12,6 @@ export interface ExamineOptions {
   readonly host: Host;
   /** See `CollectFactsOptions`. */
   readonly isLight?: boolean;
-  /** True to ask only the members, and to keep what the previous check has found in the keys. */
-  readonly keepsKeys?: boolean;
   /** The outcome of the last check of the connection. */
   readonly previous: HealthOutcome | undefined;
   /** The last report of the same cluster, which can be older than that outcome. */
@@ -28,7 +26,7 @@ export interface ExamineOptions {
 export async function examine(
   connections: Connections,
   connectionId: string,
-  { changes, host, isLight = false, keepsKeys, previous, earlier }: ExamineOptions,
+  { changes, host, isLight = false, previous, earlier }: ExamineOptions,
 ): Promise<HealthOutcome> {
   const storedKubernetes = previous && storesKubernetes(previous);
   const known = storedKubernetes === undefined ? {} : { storedKubernetes };
@@ -42,8 +40,7 @@ export async function examine(
     }
     return { kind: 'unreached', configuration: connection.configuration, error, takenAt: Date.now(), ...known };
   }
-  const keysFrom = keepsKeys && earlier && previous?.kind === 'examined' ? previous.facts : undefined;
-  const input = { thresholds: changes, isLight, earlier, keysFrom };
+  const input = { thresholds: changes, isLight, earlier };
   const { result } = await runCapability(healthCapability, source, input, host);
   return { ...result, ...known };
 }

@@ -2,44 +2,38 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { listFormats } from '#capabilities/answer';
 import {
-  type ClusterKnowledge,
-  checkViews,
   decideVerdict,
   type HealthOutcome,
   healthCapability,
   healthSummary,
-  isAnyMemberDown,
-  keysReadAt,
+  isOfOutage,
   parseThresholds,
-  recountedAudit,
+  takenAtOf,
   type Wording,
 } from '#capabilities/health/index';
 import { DisposableOwner } from '#core/base/disposable';
-import { Emitter } from '#core/base/emitter';
 import { hasCode, isOutage } from '#core/base/errors';
-import type { HealthReport } from '#core/health/healthReport';
-import { placeOf } from '#report/connectionConfiguration';
 import { shortened } from '#report/messageText';
-import type { ClusterStatus } from '../shared/connections/clusterStatus';
 import { type Connection, isLive } from '../shared/connections/connection';
 import { Poller } from '../shared/connections/poller';
 import { setStatusBarMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { saveReport } from '../shared/dialogs/saveReport';
+import type { FactStore } from '../shared/facts/factStore';
 import { createWindowHost } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import { healthThresholds } from '../shared/settings';
 import { examine } from './examine';
-import { type CheckScope, type FinishedCheck, HealthChecks } from './healthChecks';
-import { healthStatus, healthSubject, unopenedStatus } from './healthStatus';
+import { type Examine, HealthChecks } from './healthChecks';
 import { KnownProblems } from './knownProblems';
 import { notifyProblems, ThresholdNotice } from './notices';
-import { OutdatedReports } from './outdatedReports';
-import { Rechecks } from './rechecks';
 
 /** Milliseconds after which a light check is repeated for somebody who wants to see it. */
 const maxGlanceAge = 60_000;
 
-/** Health checks on demand or at an interval, with their results for the status bar, and their exports. */
+/**
+ * Runs health checks when the user asks for them or has set an interval, and exports them. Their results are in the
+ * `FactStore`, which keeps them current without a new check.
+ */
 export class Health extends DisposableOwner {
   private readonly checks: HealthChecks;
   /** Pauses after each round, so that slow checks do not put a constant load on a cluster. */
@@ -48,66 +42,36 @@ export class Health extends DisposableOwner {
   );
   /** Milliseconds between two rounds. */
   private pause = 0;
-  private readonly rechecks: Rechecks;
+  private readonly checkedIds = new Set<string>();
   private readonly problems = new KnownProblems();
   private readonly notice = new ThresholdNotice();
   private readonly wording: Wording;
-  private readonly outdated: OutdatedReports;
   /**
    * The connections that the user has had checked. All their checks are full ones: a light one would forget that the
    * data differs.
    */
   private readonly fullyChecked = new Set<string>();
-  /**
-   * The last report of each connection. It outlasts an outage, but says nothing about a cluster that was restored
-   * since.
-   */
-  private readonly reports = new Map<
-    string,
-    { readonly report: HealthReport; readonly generation: number | undefined }
-  >();
-  private readonly changes = this.disposables.add(new Emitter<string>());
-
-  /** Fires with the id of a connection when {@link latest} may have changed. */
-  readonly onDidChange = this.changes.event;
 
   constructor(
     private readonly services: Services,
-    private readonly status: ClusterStatus,
+    private readonly facts: FactStore,
   ) {
     super();
     const { connections } = services;
     this.wording = { connections };
-    this.checks = this.disposables.add(
-      new HealthChecks((connectionId, signal, scope) =>
-        examine(connections, connectionId, {
-          changes: this.thresholds(),
-          host: createWindowHost(services, signal),
-          isLight: !this.fullyChecked.has(connectionId),
-          keepsKeys: scope === 'members',
-          previous: this.checks.last(connectionId),
-          earlier: this.lastReport(connectionId),
-        }),
-      ),
-    );
-    this.rechecks = this.disposables.add(
-      new Rechecks(connections, id => this.recheck(connections.find(id), 'members')),
-    );
-    this.outdated = new OutdatedReports(connections, this.checks, async id => {
-      const check = this.checkInBackground(id);
-      this.changes.fire(id);
-      await check;
-    });
+    const check: Examine = (connectionId, signal) => {
+      const { health: previous, lastReport: earlier } = facts.lastCheck(connectionId);
+      const isLight = !this.fullyChecked.has(connectionId);
+      const host = createWindowHost(services, signal);
+      return examine(connections, connectionId, { changes: this.thresholds(), host, isLight, previous, earlier });
+    };
+    this.checks = this.disposables.add(new HealthChecks(check, outcome => this.finish(outcome)));
     this.disposables.addAll(
-      this.checks.onDidFinish(finished => this.finish(finished)),
       connections.onDidChangeList(() => this.forgetChanged()),
       connections.onDidChangeState(connection => {
-        this.changes.fire(connection.configuration.id);
-        this.recheck(connection);
-      }),
-      connections.onDidChangeCondition(({ configuration: { id } }) => {
-        this.rechecks.restart(id);
-        void this.outdated.replace(id);
+        if (this.rounds.isRunning && !this.checks.isRunning(connection.configuration.id)) {
+          void this.checkIfLive(connection);
+        }
       }),
     );
   }
@@ -126,23 +90,18 @@ export class Health extends DisposableOwner {
     });
   }
 
-  /** Checks a connected cluster, unless its last check is recent or complete. Never connects, and never rejects. */
+  /**
+   * Checks a connected cluster whose page the user has opened, unless its last check is recent or complete. Never
+   * connects, and never rejects.
+   */
   async glance(connectionId: string): Promise<void> {
     const connection = this.services.connections.find(connectionId);
-    const last = this.checks.last(connectionId);
-    // Repeated checks skip the keys, so a finding about them would outlast its repair.
-    const hasSkippedKeys = last?.kind === 'examined' && last.facts.keysReadAt !== undefined;
-    const isFull = this.fullyChecked.has(connectionId) && !hasSkippedKeys;
-    const isKnown = last && (isFull || Date.now() - keysReadAt(last) < maxGlanceAge);
+    const { health: last } = this.facts.lastCheck(connectionId);
+    const isRecent = last && Date.now() - takenAtOf(last) < maxGlanceAge;
+    const isKnown = last && !isOfOutage(last) && (isRecent || this.fullyChecked.has(connectionId));
     if (connection && !isKnown) {
       await this.checkIfLive(connection);
     }
-  }
-
-  /** Returns the outcome of the last check, and why it may be outdated. */
-  latest(connectionId: string): Pick<ClusterKnowledge, 'health' | 'outdated'> {
-    const health = this.checks.last(connectionId);
-    return { health, outdated: health?.kind === 'examined' ? this.outdated.reasonFor(connectionId) : undefined };
   }
 
   async copySummary(connectionId: string): Promise<void> {
@@ -171,13 +130,10 @@ export class Health extends DisposableOwner {
     }
   }
 
-  private lastReport(connectionId: string): HealthReport | undefined {
-    const last = this.reports.get(connectionId);
-    return last?.generation === this.services.connections.find(connectionId)?.generation ? last?.report : undefined;
-  }
-
+  /** Returns the check that the page shows, or runs the first one. */
   private async lastOrNew(connectionId: string): Promise<HealthOutcome> {
-    return this.checks.last(connectionId) ?? this.examine(connectionId);
+    const connection = this.services.connections.find(connectionId);
+    return (connection && this.facts.knowledge(connection).health) ?? this.examine(connectionId);
   }
 
   /** Checks the connected clusters one after the other, because no user is waiting for the results. */
@@ -190,45 +146,23 @@ export class Health extends DisposableOwner {
     }
   }
 
-  /** Runs a new check if the last verdict may be outdated, or if there is none yet and checks are repeated. */
-  recheck(connection: Connection | undefined, scope?: CheckScope): void {
-    const id = connection?.configuration.id ?? '';
-    if (connection && !this.checks.isRunning(id) && (this.checks.last(id) || this.rounds.isRunning)) {
-      void this.checkIfLive(connection, scope);
-    }
-  }
-
-  private async checkIfLive(connection: Connection, scope?: CheckScope): Promise<void> {
+  private async checkIfLive(connection: Connection): Promise<void> {
+    const { configuration, state } = connection;
     if (isLive(connection)) {
-      await this.checkInBackground(connection.configuration.id, scope);
-    } else {
-      this.noteFailure(connection);
-    }
-  }
-
-  /**
-   * Shows in the status bar that a cluster cannot be checked. Without a notification: nobody may need all clusters
-   * right now.
-   */
-  private noteFailure({ configuration, state }: Connection): void {
-    if (state.kind !== 'failed') {
-      return;
-    }
-    const { id } = configuration;
-    if (isOutage(state.error)) {
-      this.checks.take(id, { kind: 'unreached', configuration, error: state.error, takenAt: Date.now() });
-    } else {
-      this.status.set(id, unopenedStatus(id, state.error, this.wording));
+      await this.checkInBackground(configuration.id);
+    } else if (state.kind === 'failed' && isOutage(state.error)) {
+      // Without a notification: nobody may need all clusters right now.
+      this.finish({ kind: 'unreached', configuration, error: state.error, takenAt: Date.now() });
     }
   }
 
   /** Runs a check that the user did not ask for. Never rejects. */
-  private async checkInBackground(id: string, scope?: CheckScope): Promise<void> {
+  private async checkInBackground(id: string): Promise<void> {
     if (this.rounds.isRunning) {
       this.fullyChecked.add(id);
     }
     try {
-      const outcome = await this.checks.run(id, scope);
+      const outcome = await this.checks.run(id);
       if (this.rounds.isRunning) {
         notifyProblems(outcome, this.problems.take(id), this.wording);
       }
@@ -239,44 +173,28 @@ export class Health extends DisposableOwner {
     }
   }
 
-  private finish({ connectionId, outcome }: FinishedCheck): void {
-    const views = outcome.kind === 'examined' ? checkViews(outcome, this.wording) : [];
-    this.problems.learn(connectionId, outcome);
-    if (outcome.kind === 'examined') {
-      const { generation } = this.services.connections.find(connectionId) ?? {};
-      this.reports.set(connectionId, { report: outcome.report, generation });
-    }
-    const recounted = recountedAudit(this.status.kept(outcome.configuration), outcome);
-    if (recounted) {
-      this.status.keep(outcome.configuration, 'encryption', recounted, recounted.at);
-    }
-    this.status.set(connectionId, healthStatus(outcome, views, this.wording));
-    this.rechecks.plan(connectionId, decideVerdict(outcome), isAnyMemberDown(outcome));
-    this.outdated.delete(connectionId);
-    this.changes.fire(connectionId);
-    this.services.log.info(`Health of ${connectionId}: ${decideVerdict(outcome)}`);
+  private finish(outcome: HealthOutcome): void {
+    const { id } = outcome.configuration;
+    this.checkedIds.add(id);
+    this.problems.learn(id, outcome);
+    this.facts.addHealth(outcome);
+    this.services.log.info(`Health of ${id}: ${decideVerdict(outcome)}`);
   }
 
-  thresholds(): ReturnType<typeof parseThresholds>['changes'] {
+  private thresholds(): ReturnType<typeof parseThresholds>['changes'] {
     const { changes, problems } = parseThresholds(healthThresholds());
     this.notice.update(problems);
     return changes;
   }
 
-  /** Forgets the results of connections that were removed or have new endpoints or hosts. */
+  /** Starts anew with the connections that were removed or have new endpoints or hosts, whose results are gone. */
   private forgetChanged(): void {
-    const { connections } = this.services;
-    for (const { configuration } of this.checks.outcomes) {
-      const now = connections.find(configuration.id)?.configuration;
-      if (now === undefined || placeOf(now) !== placeOf(configuration)) {
-        this.checks.forget(configuration.id);
-        this.reports.delete(configuration.id);
-        this.fullyChecked.delete(configuration.id);
-        this.status.delete(configuration.id, healthSubject());
-        this.rechecks.forget(configuration.id);
-        this.problems.forget(configuration.id);
-        this.outdated.delete(configuration.id);
-        this.changes.fire(configuration.id);
+    for (const id of this.checkedIds) {
+      if (!this.services.connections.find(id) || !this.facts.lastCheck(id).health) {
+        this.checks.stop(id);
+        this.checkedIds.delete(id);
+        this.fullyChecked.delete(id);
+        this.problems.forget(id);
       }
     }
   }

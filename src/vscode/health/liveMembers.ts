@@ -1,33 +1,34 @@
-import type { ClusterKnowledge } from '#capabilities/health/index';
 import type { Disposable } from '#core/base/disposable';
 import { hasCode } from '#core/base/errors';
-import { judgeClusterCondition } from '#core/health/clusterCondition';
 import { collectMembers } from '#core/health/collectMembers';
+import type { FirstAnswers } from '#core/health/healthFacts';
 import { Poller } from '../shared/connections/poller';
+import type { FactStore } from '../shared/facts/factStore';
 import type { Services } from '../shared/services';
 
 /** Milliseconds between two readings. */
 const pause = 5000;
 
-type Readings = Pick<ClusterKnowledge, 'live' | 'lastReached' | 'firstAnswers'>;
-
 interface Readers {
-  /** Returns false if the Overview of a connection is not visible, which stops its polling. */
+  /** Returns false if no page of a connection needs its members, which stops its polling. */
   readonly isShown: (connectionId: string) => boolean;
+  /** Called when there is something new that is not in the store: first answers, or only the time. */
   readonly changed: (connectionId: string) => void;
 }
 
-/** Polls the members of the clusters whose Overview is visible. It reads no keys, and never connects. */
+/** Polls the members of the clusters whose Overview or Health page is visible. It reads no keys, and never connects. */
 export class LiveMembers implements Disposable {
-  private readonly read = new Map<string, { readonly poller: Poller; last?: Readings }>();
+  private readonly read = new Map<string, { readonly poller: Poller; firstAnswers?: FirstAnswers }>();
 
   constructor(
     private readonly services: Pick<Services, 'connections' | 'log'>,
+    private readonly facts: Pick<FactStore, 'addMembers' | 'members'>,
     private readonly readers: Readers,
   ) {}
 
-  last(connectionId: string): Readings | undefined {
-    return this.read.get(connectionId)?.last;
+  /** Returns what the members have answered before their first reading is complete. */
+  firstAnswers(connectionId: string): FirstAnswers | undefined {
+    return this.read.get(connectionId)?.firstAnswers;
   }
 
   /** Reads the members of a cluster now, and continues to poll them. */
@@ -47,30 +48,27 @@ export class LiveMembers implements Disposable {
 
   private async readOnce(id: string, signal: AbortSignal): Promise<void> {
     const entry = this.read.get(id);
-    const { connections } = this.services;
-    const store = connections.find(id)?.source?.store;
+    const store = this.services.connections.find(id)?.source?.store;
     if (!entry || !this.readers.isShown(id)) {
       entry?.poller.stop();
       this.read.delete(id);
       return;
     }
-    try {
-      if (store && !store.isKine) {
-        const onAnswer = (firstAnswers: Readings['firstAnswers']) => {
-          if (!entry.last?.live) {
-            entry.last = { firstAnswers };
-            this.readers.changed(id);
-          }
-        };
-        const live = await collectMembers(store, { signal, isLinearizableEnough: true, onAnswer });
-        entry.last = { live, lastReached: live.quorum ? live : entry.last?.lastReached };
-        // The tree and the status bar poll less often, and would look healthy beside this outage.
-        if (judgeClusterCondition(live).outage && !connections.find(id)?.condition?.outage) {
-          void connections.check(id);
-        }
-      }
-      // The Overview is updated even without new facts, because its ages have changed.
+    if (!store || store.isKine) {
       this.readers.changed(id);
+      return;
+    }
+    const onAnswer = (answers: FirstAnswers) => {
+      if (!this.facts.members(id).latest) {
+        entry.firstAnswers = answers;
+        this.readers.changed(id);
+      }
+    };
+    try {
+      const reading = await collectMembers(store, { signal, isLinearizableEnough: true, onAnswer });
+      if (this.services.connections.find(id)?.source?.store === store) {
+        this.facts.addMembers(id, reading);
+      }
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
         this.services.log.error(`Reading the members of ${id}`, error);

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import {
-  type ClusterKnowledge,
   healthPage,
-  isHealthOvertaken,
+  isOfOutage,
   type OverviewButton,
+  type OverviewKnowledge,
   overviewView,
 } from '#capabilities/health/index';
 import { isRecord } from '#core/base/collections';
@@ -12,14 +12,12 @@ import { type Disposable, DisposableOwner } from '#core/base/disposable';
 import { commands } from '#manifest/commands';
 import { about } from '#report/buttons';
 import { isCluster, sourceKind } from '#report/connectionConfiguration';
-import { failureSentence } from '#report/errors/errorSentences';
 import type { ReportView } from '#report/reportView';
 import { sentencesOf } from '#report/sentences';
-import type { ClusterStatus } from '../shared/connections/clusterStatus';
-import { type Connection, isKine } from '../shared/connections/connection';
-import { FollowedConnections } from '../shared/connections/followedConnections';
+import type { Connection } from '../shared/connections/connection';
 import { resumeConnection } from '../shared/connections/resumeConnection';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import type { WindowFacts } from '../shared/facts/windowFacts';
 import { type ReportKind, type ReportTab, ReportTabs } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
 import type { RecentWrites } from '../shared/writes/recentWrites';
@@ -40,13 +38,13 @@ export class Overviews extends DisposableOwner {
 
   constructor(
     private readonly services: Services,
-    private readonly status: ClusterStatus,
+    private readonly facts: WindowFacts,
     private readonly writes: RecentWrites,
   ) {
     super();
     const { connections } = services;
     const own = <T extends Disposable>(item: T) => this.disposables.add(item);
-    this.health = own(new Health(services, status));
+    this.health = own(new Health(services, facts));
     const both: Pick<ReportKind<undefined, OverviewButton>, 'restore' | 'act' | 'closesWithConnection'> = {
       restore: connectionId => {
         // A failure is not reported here, because the page shows it.
@@ -69,24 +67,27 @@ export class Overviews extends DisposableOwner {
         ...both,
         icon: 'home',
         view: tab => this.healthView(tab),
-        shown: connectionId => void this.health.glance(connectionId),
+        shown: connectionId => this.read(connectionId),
       }),
     );
-    const { tabs } = this;
-    this.live = own(
-      new LiveMembers(services, { isShown: id => tabs.isVisible(id), changed: id => this.showReading(id) }),
+    const isShown = (id: string) => this.tabs.isVisible(id) || this.healthTabs.isVisible(id);
+    const update = (id: string) => {
+      this.tabs.update(id);
+      this.healthTabs.update(id);
+    };
+    this.live = own(new LiveMembers(services, facts, { isShown, changed: update }));
+    own(facts.onDidChange(update));
+    own(writes.onDidChange(() => connections.all.map(({ configuration }) => update(configuration.id))));
+    own(connections.onDidChangeState(({ configuration: { id } }) => isShown(id) && this.read(id)));
+    own(
+      connections.onDidChangeCondition(({ configuration: { id }, condition }) => {
+        // A check during an outage has read no keys, so the page is still waiting for its first one.
+        const { health } = facts.lastCheck(id);
+        if (isShown(id) && !condition?.outage && health && isOfOutage(health)) {
+          this.read(id);
+        }
+      }),
     );
-    for (const pages of [tabs, this.healthTabs]) {
-      // Connections with a visible page are followed, so that changes of their condition are noticed.
-      const followed = own(new FollowedConnections(connections));
-      own(pages.onDidChangeVisibleTabs(ids => followed.set(ids)));
-      const updateAll = () => connections.all.map(({ configuration }) => pages.update(configuration.id));
-      own(status.onDidChange(updateAll));
-      own(writes.onDidChange(updateAll));
-      own(this.health.onDidChange(id => pages.update(id)));
-      own(connections.onDidChangeState(({ configuration: { id } }) => pages.isVisible(id) && this.read(id)));
-    }
-    own(connections.onDidChangeCondition(({ configuration: { id } }) => this.live.readNow(id)));
   }
 
   /**
@@ -133,7 +134,7 @@ export class Overviews extends DisposableOwner {
 
   /** Lists all clusters, and shows the Overview of the one that the user picks. */
   async showAll(): Promise<void> {
-    const connectionId = await pickCluster(this.status, id => this.health.glance(id));
+    const connectionId = await pickCluster(this.facts.status, id => this.health.glance(id));
     if (connectionId !== undefined) {
       await this.show({ connectionId });
     }
@@ -144,24 +145,15 @@ export class Overviews extends DisposableOwner {
     void this.health.glance(connectionId);
   }
 
-  private showReading(connectionId: string): void {
-    this.tabs.update(connectionId);
-    if (isHealthOvertaken(this.knowledgeOf({ connectionId, name: '' }))) {
-      this.health.recheck(this.services.connections.find(connectionId));
-    }
-  }
-
-  private knowledgeOf({ connectionId, name }: Pick<ReportTab<undefined>, 'connectionId' | 'name'>): ClusterKnowledge {
-    const { connections } = this.services;
-    const connection = connections.find(connectionId);
-    const state = connection?.state;
+  private knowledgeOf({ connectionId, name }: ReportTab<undefined>): OverviewKnowledge {
+    // The tab closes with its connection, but can be drawn once more before that.
+    const connection = this.services.connections.find(connectionId) ?? {
+      configuration: { id: connectionId, name, endpoints: [] },
+      state: { kind: 'disconnected' },
+    };
     return {
-      name: connection?.configuration.name ?? name,
-      state: isKine(connection) ? 'kine' : (state?.kind ?? 'disconnected'),
-      failure: state?.kind === 'failed' ? failureSentence(state.error, connections) : undefined,
-      ...this.health.latest(connectionId),
-      ...this.live.last(connectionId),
-      kept: connection ? this.status.kept(connection.configuration) : {},
+      ...this.facts.knowledge(connection),
+      firstAnswers: this.live.firstAnswers(connectionId),
       changes: this.changesOf(connection).map(({ write, at, id }) => ({
         // Later sentences are about that moment, such as a check that was running.
         sentence: sentencesOf(write.sentence)[0] ?? '',
@@ -169,9 +161,6 @@ export class Overviews extends DisposableOwner {
         firstKey: write.applied?.[1] && write.applied[0]?.change.key,
         id,
       })),
-      thresholds: this.health.thresholds(),
-      wording: { connections },
-      now: Date.now(),
     };
   }
 
@@ -188,6 +177,8 @@ export class Overviews extends DisposableOwner {
         const change = this.changesOf(connection).find(({ id }) => id === button[about]);
         return change && vscode.commands.executeCommand(commands.undoLastChange, change.write);
       }
+      case 'refresh':
+        return this.health.examine(connectionId);
       case 'showHealth':
         return connection && this.healthTabs.show(connection.configuration, undefined);
       case 'exportHealthReport':

@@ -14,12 +14,8 @@ export function register(services: Services): Disposable {
   let isLoaded = false;
   const create = async () => {
     isLoaded = true;
-    const [{ Overviews }, status, writes] = await Promise.all([
-      load(),
-      services.clusterStatus(),
-      services.recentWrites(),
-    ]);
-    return new Overviews(services, status, writes);
+    const [{ Overviews }, facts, writes] = await Promise.all([load(), services.facts(), services.recentWrites()]);
+    return new Overviews(services, facts, writes);
   };
   const tabs = disposables.add(
     registerTabs(services, 'health', create, {
@@ -28,7 +24,7 @@ export function register(services: Services): Disposable {
     }),
   );
   disposables.add(registerTabs(services, 'healthCheck', async () => (await tabs.load()).healthTabs, {}));
-  const createDashboards = async () => new (await load()).Dashboards(services);
+  const createDashboards = async () => new (await load()).Dashboards(services, await services.facts());
   disposables.add(
     registerTabs(services, 'dashboard', createDashboards, {
       showDashboard: (dashboards, target) => dashboards.show(target),

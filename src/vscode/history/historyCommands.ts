@@ -56,8 +56,9 @@ export async function browseAtRevision(services: Services, target: unknown): Pro
 }
 
 /** Shows the current revision in the tree again. */
-export async function browseNow({ connections }: Services): Promise<void> {
-  const connection = await pickConnection(connections, {
+export async function browseNow(services: Services): Promise<void> {
+  const { connections } = services;
+  const connection = await pickConnection(services, {
     title: l10n.t('Back to Current Revision'),
     applies: ({ browsedRevision }) => browsedRevision !== undefined,
     none: l10n.t('Every connection already shows its current revision.'),

@@ -26,7 +26,8 @@ export async function copyToConnection(services: Services, row: unknown, selecte
 }
 
 /** Asks where to copy some rows to. Returns undefined if the user dismisses a prompt. */
-async function askCopy({ connections }: Services, given: readonly unknown[]): Promise<CopyTarget | undefined> {
+async function askCopy(services: Services, given: readonly unknown[]): Promise<CopyTarget | undefined> {
+  const { connections } = services;
   const [first] = given;
   const keyRows = keyRowsOf(first, given);
   const isWhole = keyRows.length === 0 && isConnectionTarget(first);
@@ -35,7 +36,7 @@ async function askCopy({ connections }: Services, given: readonly unknown[]): Pr
   const source = sourceId === undefined ? undefined : connections.find(sourceId);
   const title = l10n.t('Copy to Connection');
   // A whole keyspace cannot be copied into itself.
-  const to = source && (await pickWritableConnection(connections, title, isWhole ? source : undefined));
+  const to = source && (await pickWritableConnection(services, title, isWhole ? source : undefined));
   if (!to) {
     return undefined;
   }

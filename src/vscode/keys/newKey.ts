@@ -11,12 +11,13 @@ import { objectOfKey } from '#core/kubernetes/registryObjects';
 import { registryOfKey, resourceNameOf } from '#core/kubernetes/registryPath';
 import { keyFromInput, shortenedKey } from '#report/keyInput';
 import { shortened } from '#report/messageText';
+import type { Connection } from '../shared/connections/connection';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { chooseWritableConnection } from '../shared/dialogs/chooseConnection';
 import { showInputBox } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
-import { isConnectionTarget, isPrefixTarget } from '../shared/targets/keyTarget';
+import { type ConnectionTarget, isConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { objectSettings } from '../shared/values/objectSettings';
 import { pendingKeys } from '../shared/values/pendingKeys';
@@ -37,7 +38,7 @@ export async function newKey(services: Services, target: unknown, options?: unkn
     return;
   }
   const connectionId = connection.configuration.id;
-  const parent = isPrefixTarget(target) ? target.prefix : emptyBytes;
+  const parent = findDirectory(isConnectionTarget(target) ? target : services.selection.targets()[0], connection);
   // Fails before the user types anything.
   await requireWriteAccess(connections, connectionId, [prefixRange(parent)], 'any');
   const prefix = keyText(parent);
@@ -64,6 +65,17 @@ export async function newKey(services: Services, target: unknown, options?: unkn
   const uri = uriFromKey({ connectionId, key });
   pendingKeys.set(uri.toString(), await newKeyText(reader, key));
   await vscode.window.showTextDocument(uri, { preview: false, ...(isShowOptions(options) && options) });
+}
+
+/** Returns the directory that a row is, or is in. Empty if the row is not one of this connection. */
+function findDirectory(row: ConnectionTarget | undefined, { configuration }: Connection): Uint8Array {
+  if (row?.connectionId !== configuration.id) {
+    return emptyBytes;
+  }
+  if (isKeyTarget(row)) {
+    return parentByDelimiter(row.key, delimitersFrom(delimiterOf(configuration)));
+  }
+  return isPrefixTarget(row) ? row.prefix : emptyBytes;
 }
 
 async function lookUp(reader: KeyspaceReader, key: Uint8Array, parent: Uint8Array): Promise<NameProblem> {

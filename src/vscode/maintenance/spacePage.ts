@@ -58,7 +58,7 @@ function progressTitle(name: string): string {
 
 /** Analyzes a different connection that the user chooses, such as the backup of last Monday. */
 async function chooseEarlier(services: Services, connectionId: string): Promise<EarlierAnalysis | undefined> {
-  const other = await pickConnection(services.connections, {
+  const other = await pickConnection(services, {
     title: l10n.t('Compare With'),
     applies: ({ configuration }) => configuration.id !== connectionId,
     none: l10n.t('Open an earlier snapshot first, with "etcd: Open Snapshot File…".'),

@@ -1,7 +1,6 @@
 /** What every window needs soon, but activation does not wait for. */
 export { decideProtection } from '#sources/protection/decideProtection';
 export { membershipOf } from '#sources/protection/matchCluster';
-export { ClusterStatus } from './connections/clusterStatus';
 export { ConfigurationProblemNotice } from './connections/configurationProblemNotice';
 export { identifyMachine } from './connections/identifyMachine';
 export { cleanUp } from './earlierWindows';

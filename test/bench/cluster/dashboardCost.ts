@@ -1,4 +1,5 @@
 /** What an open dashboard costs: the extension host, and the panel in a browser. */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,7 +11,7 @@ import { thresholdsWith } from '#core/health/thresholds';
 import type { HistoryView, SampleView } from '#report/membersView';
 import { launchChromium } from '#test/support/browser/chromium';
 import { repositoryRoot } from '#test/support/repositoryRoot';
-import { ClusterWatch } from '#vscode/health/dashboard/clusterWatch';
+import { watchMembers } from '#test/support/watchMembers';
 import { panelPage } from '#vscode/shared/panels/panelPage';
 
 /** Milliseconds. */
@@ -42,12 +43,12 @@ export async function dashboardCost(store: EtcdStore): Promise<DashboardCost> {
 async function hostCost(store: EtcdStore) {
   const rounds: Messages[] = [];
   const samples: SampleView[] = [];
-  const watch = new ClusterWatch({
+  const watch = watchMembers({
     collect: look =>
       collectMembers(store, { ...look, isLinearizableEnough: true, isCompared: true, deadlineMilliseconds: interval }),
     intervalMilliseconds: () => interval,
   });
-  watch.onDidSample(sample => {
+  watch.readings.onDidSample(sample => {
     if (watch.state.phase === 'live') {
       const context = { connections: { all: [] }, now: Date.now(), thresholds: thresholdsWith({}) };
       const view = clusterView(watch.state.facts, { leaderChanges: 0, intervalSeconds: interval / 1000 }, context);

@@ -1,40 +1,17 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { openEtcd } from '#core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { EtcdscopeError } from '#core/base/errors';
 import { memoryStorage } from '#test/support/memoryStorage';
-import { ClusterStatus, type ClusterVerdict } from '#vscode/shared/connections/clusterStatus';
-import { Log } from '#vscode/shared/log';
+import type { Connection, Connections } from '#vscode/shared/connections/connection';
+import { ClusterStatus } from '#vscode/shared/facts/clusterStatus';
+import { FactStore } from '#vscode/shared/facts/factStore';
+import { Selection } from '#vscode/shared/selection';
 import { replaceInWindow } from '../scriptedDialogs';
-import { servicesOver } from '../testServices';
 
-const healthy: ClusterVerdict = {
-  subject: 'Health',
-  summary: 'Healthy',
-  problems: [],
-  isOutage: false,
-  icon: 'pass',
-  get checkedAt() {
-    return Date.now();
-  },
-  command: { command: 'etcdscope.showOverview', title: 'Open Overview', arguments: [{ connectionId: 'a)b' }] },
-};
-const plaintext: ClusterVerdict = {
-  ...healthy,
-  subject: 'Encryption at rest',
-  summary: '9 Secrets in plaintext',
-  problems: ['Not encrypted: 9 of 25 [Secrets](command:workbench.action.quit).'],
-};
-
-describe('the status of a cluster', () => {
-  const log = new Log();
-  let etcd: RunningEtcd;
-  const items: vscode.StatusBarItem[] = [];
-  const { createStatusBarItem } = vscode.window;
-
-  before(async function () {
-    this.timeout(120_000);
-    etcd = await startEtcd();
+describe('the status bar', () => {
+  it('names the selected cluster, and a different one only if that is in danger', () => {
+    const items: vscode.StatusBarItem[] = [];
+    const { createStatusBarItem } = vscode.window;
     replaceInWindow({
       createStatusBarItem: (...args: Parameters<typeof createStatusBarItem>) => {
         const item = createStatusBarItem(...args);
@@ -42,51 +19,61 @@ describe('the status of a cluster', () => {
         return item;
       },
     });
-  });
-  after(async () => {
-    await etcd?.stop();
-  });
-
-  it('is one entry for all checks, red during an outage and for a critical finding', async () => {
-    const store = await openEtcd({ endpoints: etcd.endpoints });
-    const { connections } = servicesOver(store, log, { id: 'a)b', name: 'production', endpoints: etcd.endpoints });
-    const status = new ClusterStatus(connections, memoryStorage());
+    const connect = (id: string, name: string) => ({
+      configuration: { id, name, endpoints: [`http://${name}:2379`] },
+      state: { kind: 'connected' } as Connection['state'],
+      condition: undefined as Connection['condition'],
+    });
+    const production = connect('a)b', 'production');
+    const app = connect('app', 'app');
+    const changes = new vscode.EventEmitter<Connection>();
+    const never = () => ({ dispose: () => undefined });
+    const connections = {
+      all: [production, app],
+      find: (id: string) => [production, app].find(({ configuration }) => configuration.id === id),
+      onDidChangeList: never,
+      onDidReadMembers: never,
+      onDidChangeState: never,
+      onDidChangeCondition: changes.event,
+    } as unknown as Connections;
+    const selection = new Selection();
+    const facts = new FactStore(connections, memoryStorage());
+    const status = new ClusterStatus({ connections, selection }, facts);
     const shown = () => [items[0]?.text, (items[0]?.backgroundColor as vscode.ThemeColor | undefined)?.id];
     try {
-      status.set('a)b', healthy);
-      assert.deepEqual(shown(), ['$(pass) production: Healthy', undefined]);
-      status.set('a)b', { ...plaintext, checkedAt: Date.now() - 600_000 });
+      selection.update('a)b');
+      const secrets = { source: 'watch', revision: 9n, count: 25, sampled: 25, plaintext: 9 } as const;
+      facts.addSecrets('a)b', { ...secrets, at: Date.now() - 600_000, isLive: false });
       assert.match(shown()[0] ?? '', /plaintext \(10.min.+ago\)$/);
-      status.set('a)b', { ...plaintext, checkedAt: Date.now() });
-      assert.deepEqual(shown(), ['$(pass) production: 9 Secrets in plaintext', 'statusBarItem.warningBackground']);
-      status.set('a)b', { ...healthy, problems: ['2 of 3 voting members are reachable.'], icon: 'warning' });
-      assert.deepEqual(shown(), ['$(warning) production: 2 problems', 'statusBarItem.warningBackground']);
-      status.set('a)b', { ...healthy, problems: ['…'], icon: 'error', isCritical: true });
-      assert.deepEqual(shown(), ['$(error) production: 2 problems', 'statusBarItem.errorBackground']);
-      status.set('a)b', { ...healthy, threat: 'member not reachable', problems: ['…', '…'], icon: 'warning' });
-      assert.equal(shown()[0], '$(warning) production: member not reachable, 2 more');
-      status.set('a)b', { ...healthy, summary: 'quorum lost', problems: ['…'], icon: 'error', isOutage: true });
-      assert.deepEqual(shown(), ['$(error) production: quorum lost', 'statusBarItem.errorBackground']);
+      facts.addSecrets('a)b', { ...secrets, at: Date.now() - 600_000, isLive: true });
+      assert.deepEqual(shown(), ['$(error) production: 9 Secrets in plaintext', 'statusBarItem.errorBackground']);
 
+      const sentence = 'Found [a link](command:workbench.action.quit).';
+      facts.keep(production.configuration, 'leftovers', { level: 'warning', sentence });
       const tooltip = String((items[0]?.tooltip as vscode.MarkdownString | undefined)?.value);
+      assert.match(tooltip, /a.link/);
       assert.deepEqual(
         [...tooltip.matchAll(/(?<!\\)\]\((?<address>[^)]*)\)/g)].map(({ groups }) => groups?.address),
-        Array(2).fill('command:etcdscope.showOverview?%5B%7B%22connectionId%22%3A%22a%29b%22%7D%5D'),
+        ['%7B%22connectionId%22%3A%22a%29b%22%7D', '%22all%22'].map(
+          args => `command:etcdscope.showOverview?%5B${args}%5D`,
+        ),
       );
-      assert.equal(items.length, 1);
 
-      const subjectsAfter = (at: number) => {
-        for (const { configuration } of connections.all) {
-          status.keep(configuration, 'encryption', { level: 'bad', sentence: '…' }, at);
-        }
-        return status.clusters[0]?.verdicts.map(({ subject }) => subject);
+      selection.update('app');
+      assert.deepEqual(shown(), ['$(database) app: not checked', undefined]);
+      production.condition = {
+        unreachable: [],
+        outage: new EtcdscopeError('cluster.noLeader', { isQuorumLost: true }),
       };
-      status.set('a)b', { ...plaintext, isPartial: true, checkedAt: 1000 });
-      assert.deepEqual(subjectsAfter(1000), [healthy.subject, plaintext.subject]);
-      assert.deepEqual(subjectsAfter(2000), [healthy.subject], 'a later count replaces the audit');
+      changes.fire(production);
+      assert.deepEqual(shown(), ['$(error) app: not checked · production: no quorum', 'statusBarItem.errorBackground']);
+      production.state = { kind: 'disconnected' };
+      changes.fire(production);
+      assert.deepEqual(shown(), ['$(database) app: not checked', undefined]);
+      assert.equal(items.length, 1);
     } finally {
       status.dispose();
-      store.close();
+      facts.dispose();
     }
   });
 });

@@ -8,11 +8,13 @@ import { commands } from '#manifest/commands';
 import { extensionId } from '#manifest/ids';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
-import { ClusterMemory } from '#vscode/health/dashboard/clusterMemory';
 import { DashboardPanel } from '#vscode/health/dashboard/dashboardPanel';
 import type { Connection } from '#vscode/shared/connections/connection';
 import { showPreview } from '#vscode/shared/dialogs/showPreview';
+import type { FactStore } from '#vscode/shared/facts/factStore';
+import { MemberReadings } from '#vscode/shared/facts/memberReadings';
 import { Log } from '#vscode/shared/log';
+import { Selection } from '#vscode/shared/selection';
 import type { Services } from '#vscode/shared/services';
 import { exportedReport } from '../shared/exportedReport';
 import { closeEditors } from '../testCluster';
@@ -44,7 +46,11 @@ describe('the member dashboard', function () {
   });
   afterEach(closeEditors);
 
-  const memory = new ClusterMemory();
+  const memory = new MemberReadings();
+  const facts: Pick<FactStore, 'members' | 'addMembers'> = {
+    members: () => memory,
+    addMembers: (_id, reading, options) => memory.add(reading, options),
+  };
   /** Opens one as the extension does, to look at what it tells its page. */
   const open = (state: Connection['state'] = { kind: 'connected' }) => {
     const configuration = { id: connectionId, name: 'Watched', endpoints: etcd.endpoints };
@@ -53,6 +59,7 @@ describe('the member dashboard', function () {
     const services = {
       extensionUri: vscode.extensions.getExtension(extensionId)?.extensionUri,
       log,
+      selection: new Selection(),
       connections: {
         all: [connection],
         find: () => connection,
@@ -64,7 +71,7 @@ describe('the member dashboard', function () {
         onDidChangeState: () => ({ dispose: () => undefined }),
       },
     } as unknown as Services;
-    return new DashboardPanel(services, connectionId, memory);
+    return new DashboardPanel(services, connectionId, facts);
   };
 
   it('opens one tab a connection, by the command and by its row @packaged', async () => {

@@ -12,10 +12,11 @@ import { markdownOfReport } from '#report/writers/reportMarkdown';
 import { freePorts } from '#test/support/etcd/freePorts';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { assertSome, eventually } from '#test/support/eventually';
+import { memoryStorage } from '#test/support/memoryStorage';
 import { reportText } from '#test/unit/health/reportText';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from '#test/unit/health/samples';
 import { Health } from '#vscode/health/health';
-import { ClusterStatus } from '#vscode/shared/connections/clusterStatus';
+import { WindowFacts } from '#vscode/shared/facts/windowFacts';
 import { Log } from '#vscode/shared/log';
 import type { Services } from '#vscode/shared/services';
 import { replaceInWindow, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
@@ -28,22 +29,23 @@ import { patience, setThresholds } from './thresholds';
 const connectionId = 'examined';
 
 /** Health checks with a status bar entry of their own, which goes with them. */
-function healthOf(services: Services): Health {
-  const status = new ClusterStatus(services.connections);
-  const health = new Health(services, status);
+function healthOf(services: Services) {
+  const facts = new WindowFacts(services, memoryStorage());
+  const health = new Health(services, facts);
   const dispose = health.dispose.bind(health);
   return Object.assign(health, {
+    latest: (id: string) => facts.lastCheck(id),
     dispose: () => {
       dispose();
-      status.dispose();
+      facts.dispose();
     },
   });
 }
 
 /** The report of the last check; empty if there was none. */
-function textOf(health: Health): string {
-  const { health: outcome, outdated } = health.latest(connectionId);
-  const options = { wording: { connections: { all: [] } }, outdated };
+function textOf(health: ReturnType<typeof healthOf>): string {
+  const { health: outcome } = health.latest(connectionId);
+  const options = { wording: { connections: { all: [] } } };
   return outcome ? markdownOfReport(healthReport(outcome, options)).replaceAll('\\', '') : '';
 }
 
@@ -191,32 +193,6 @@ describe('health checks', function () {
       states.dispose();
       store.close();
     }
-  });
-
-  it('say in a report that its cluster has changed, and replace it', async () => {
-    const store = await openEtcd({ endpoints: etcd.endpoints });
-    const services = servicesOver(store, log, { id: connectionId, name: 'Examined', endpoints: etcd.endpoints });
-    const [connection] = services.connections.all;
-    assert.ok(connection);
-    const conditions = new vscode.EventEmitter<typeof connection>();
-    const connections = { ...services.connections, onDidChangeCondition: conditions.event };
-    const health = healthOf({ ...services, connections });
-    try {
-      health.repeatEvery(24 * 60);
-      await eventually('a warning in the report', () => assert.match(textOf(health), /^\*\*▲ /m));
-      assert.doesNotMatch(textOf(health), /has changed since/);
-      await etcd.kill();
-      conditions.fire(connection);
-      assert.match(textOf(health), /has changed since this check\. A new check is running/);
-      await eventually('a failure in the report', () => assert.match(textOf(health), /^\*\*✕ /m));
-      assert.doesNotMatch(textOf(health), /has changed since/);
-    } finally {
-      health.dispose();
-      conditions.dispose();
-      store.close();
-      await etcd.restart();
-    }
-    await untilConnected(connectionId);
   });
 
   it('are forgotten when the endpoints change', async () => {

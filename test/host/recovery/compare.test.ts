@@ -10,6 +10,7 @@ import { temporaryFolder } from '#test/support/temporaryFolder';
 import { snapshotEntry } from '#vscode/backups/snapshotEntry';
 import { askComparison } from '#vscode/recovery/compare/askComparison';
 import type { Connection, Connections } from '#vscode/shared/connections/connection';
+import { Selection } from '#vscode/shared/selection';
 import { answering, scriptDialogs } from '../scriptedDialogs';
 import { chooseAction, pressButton, reportAfter, showComparison, shownReport } from '../shownParts';
 import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
@@ -136,7 +137,7 @@ describe('comparing and restoring', function () {
         pick: async ([item]: readonly vscode.QuickPickItem[]) => item,
         input: async () => answers.shift(),
       });
-      const request = await askComparison(connections, { connectionId: 'writable' });
+      const request = await askComparison({ connections, selection: new Selection() }, { connectionId: 'writable' });
       return [request?.left.revision, request?.right.revision];
     };
     assert.deepEqual(await sides('1463'), [1462n, 1463n]);

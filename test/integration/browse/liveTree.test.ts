@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { SecretsWatch } from '#capabilities/encryption/shared/secretsWatch';
 import { latin1FromBytes, textFromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { prefixRange } from '#core/base/keyRange';
@@ -209,9 +210,15 @@ describe('the live tree', function () {
     await put('/registry/pods/shop/b', waitingPod('ImagePullBackOff'));
     await eventually('both', () => assert.deepEqual(problems(), { unhealthy: 1, plaintext: 1, readAt: undefined }));
     await put('/registry/secrets/billing/a');
-    const byNamespace = new Map(Object.entries({ shop: 1, billing: 1 }));
-    shown.plaintextSecrets.set('a', { count: 2, byNamespace, at: Date.now() });
-    await eventually('the audit', () => assert.equal(problems()?.plaintext, 2));
+    const { source } = shown.connections.find('a') ?? {};
+    assert.ok(source);
+    const secrets = new SecretsWatch({
+      ...source,
+      lastAudit: () => undefined,
+      onReading: each => shown.setSecrets(each),
+    });
+    shown.disposables.add(secrets).follow(['/registry']);
+    await eventually('a Secret in a collapsed directory', () => assert.equal(problems()?.plaintext, 2));
     await put('/registry/secrets/shop/a', encrypted);
     await eventually('the newer read', () => assert.equal(problems()?.plaintext, 1));
     shown.collapse(pods);

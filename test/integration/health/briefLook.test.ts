@@ -4,7 +4,7 @@ import { openEtcd } from '#core/etcd/openEtcd';
 import { collectMembers } from '#core/health/collectMembers';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
-import { ClusterWatch } from '#vscode/health/dashboard/clusterWatch';
+import { watchMembers } from '#test/support/watchMembers';
 
 describe('looking at members every few seconds @newEtcd', () => {
   let etcd: RunningEtcd;
@@ -31,7 +31,7 @@ describe('looking at members every few seconds @newEtcd', () => {
   });
 
   it('sees a member that hangs within a deadline, and has the figures of the others all the same', async () => {
-    const watch = new ClusterWatch({
+    const watch = watchMembers({
       // The metrics of the first look take longer than this on a busy machine.
       collect: look => collectMembers(store, { ...look, ...(look.isBrief && { deadlineMilliseconds: 500 }) }),
       intervalMilliseconds: () => 100,

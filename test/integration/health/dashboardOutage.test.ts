@@ -8,7 +8,7 @@ import { evaluateHealth } from '#core/health/evaluateHealth';
 import { thresholdsWith } from '#core/health/thresholds';
 import { type EtcdMember, withEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
-import { ClusterWatch } from '#vscode/health/dashboard/clusterWatch';
+import { watchMembers } from '#test/support/watchMembers';
 
 const interval = 200;
 
@@ -19,19 +19,19 @@ function contextNow(): ViewContext {
 it('the dashboard keeps names, versions and roles when all members are down', () =>
   withEtcd({ members: 3 }, async ({ etcd, open }) => {
     const store = await open();
-    const watch = new ClusterWatch({
+    const watch = watchMembers({
       collect: look => collectMembers(store, { ...look, isLinearizableEnough: true, isCompared: true }),
       intervalMilliseconds: () => interval,
     });
     const viewOnce = (isExpected: (view: ClusterView) => boolean) =>
       new Promise<ClusterView>(resolve => {
-        const subscription = watch.onDidSample(() => {
-          if (watch.state.phase === 'live') {
+        const subscription = watch.onDidChange(() => {
+          if (watch.state.phase === 'live' && watch.state.facts === watch.readings.latest) {
             const options = {
               leaderChanges: 0,
               intervalSeconds: 2,
-              known: watch.known.of(undefined),
-              lastReached: watch.known.lastReached(undefined),
+              known: watch.readings.known,
+              lastReached: watch.readings.lastReached,
             };
             const view = clusterView(watch.state.facts, options, contextNow());
             if (isExpected(view)) {
@@ -96,7 +96,7 @@ it('a leader that stops for moments is the cause of slow reads, not the follower
     const leading = members.find(({ id }) => id === leader);
     const process = etcd.members.find(({ endpoint }) => endpoint === leading?.endpoint);
     assert.ok(leading && process);
-    const watch = new ClusterWatch({
+    const watch = watchMembers({
       collect: look => collectMembers(store, { ...look, isLinearizableEnough: true, isCompared: true }),
       intervalMilliseconds: () => interval,
     });
@@ -104,9 +104,9 @@ it('a leader that stops for moments is the cause of slow reads, not the follower
     const stuttering = stutter(process, ended.signal);
     try {
       const headline = new Promise<ClusterView['quorum']>(resolve => {
-        watch.onDidSample(() => {
-          if (watch.state.phase === 'live') {
-            const options = { leaderChanges: 0, intervalSeconds: 2, history: watch.history.view };
+        watch.onDidChange(() => {
+          if (watch.state.phase === 'live' && watch.state.facts === watch.readings.latest) {
+            const options = { leaderChanges: 0, intervalSeconds: 2, history: watch.readings.history.view };
             const { quorum } = clusterView(watch.state.facts, options, contextNow());
             if (quorum?.remedy === 'moveLeader') {
               resolve(quorum);

@@ -1,6 +1,7 @@
 /**
  * Health and Members name each member that does not serve, with the state and the remedy that Diagnose and Repair use.
  */
+
 import assert from 'node:assert/strict';
 import { Etcd3 } from 'etcd3';
 import { clusterView } from '#capabilities/health/members/dashboardView';
@@ -15,7 +16,7 @@ import { type RunningEtcd, withEtcd } from '#test/support/etcd/index';
 import { onceConnected } from '#test/support/etcd/startEtcd';
 import { eventually } from '#test/support/eventually';
 import { startTcpProxy } from '#test/support/tcpProxy';
-import { ClusterWatch } from '#vscode/health/dashboard/clusterWatch';
+import { watchMembers } from '#test/support/watchMembers';
 
 /** Returns the exit code and the output in one line. */
 async function run(command: 'health' | 'members', endpoints: readonly string[]): Promise<string> {
@@ -60,7 +61,7 @@ describe('the state of a member', function () {
         }
         const endpoints = proxies.map(({ port }) => `http://127.0.0.1:${port}`);
         const store = await open({ endpoints });
-        const watch = new ClusterWatch({
+        const watch = watchMembers({
           collect: sample => collectMembers(store, { ...sample, isLinearizableEnough: true }),
           intervalMilliseconds: () => 100,
         });
@@ -68,7 +69,7 @@ describe('the state of a member', function () {
         watch.onDidChange(() => {
           if (watch.state.phase === 'live') {
             const context = { connections: { all: [] }, now: Date.now(), thresholds: defaultThresholds };
-            views.push(clusterView(watch.state.facts, { known: watch.known.of(undefined) }, context));
+            views.push(clusterView(watch.state.facts, { known: watch.readings.known }, context));
           }
         });
         try {

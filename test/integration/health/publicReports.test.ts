@@ -52,7 +52,7 @@ import { onceConnected } from '#test/support/etcd/startEtcd';
 import { openSoon } from '#test/support/etcd/withEtcd';
 import { eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
-import { GapMemory } from '#vscode/health/dashboard/clusterMemory';
+import { MemberReadings } from '#vscode/shared/facts/memberReadings';
 
 const wording = { connections: { all: [] } };
 
@@ -373,9 +373,9 @@ describe('a situation from a public report', function () {
       // stopped.
       const missed = await collectMembers(store);
       const gapAfter = (next: ClusterFacts) => {
-        const memory = new GapMemory();
-        memory.completed(facts);
-        return memory.completed(next).revisionGap;
+        const readings = new MemberReadings();
+        readings.add(facts, { isCompared: true });
+        return readings.add(next, { isCompared: true }).revisionGap;
       };
       assert.ok(gapAfter({ ...missed, takenAt: facts.takenAt + 2000 }));
       assert.ok(!gapAfter({ ...missed, takenAt: facts.takenAt + 60_000 }));

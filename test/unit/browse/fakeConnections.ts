@@ -12,6 +12,8 @@ export class FakeConnections implements Connections {
   readonly onDidChangeList = this.listChanges.event;
   readonly onDidChangeState = this.stateChanges.event;
   readonly conditionChanges = new Emitter<Connection>();
+  readonly onDidReadMembers = () => ({ dispose: () => undefined });
+  readonly updateCondition = () => undefined;
   readonly onDidChangeCondition = this.conditionChanges.event;
   readonly configuration = { id: 'a', name: 'A', endpoints: ['http://127.0.0.1:1'] };
   state: ConnectionState = { kind: 'disconnected' };

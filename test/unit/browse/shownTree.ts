@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { SecretsReading } from '#capabilities/encryption/shared/secretsReading';
 import type { ObjectDetails } from '#capabilities/keys/shared/objectDetails';
 import { detailTexts } from '#capabilities/keys/shared/objectDetailTexts';
 import type { Source } from '#capabilities/source';
@@ -8,19 +9,19 @@ import { KeyspaceModel } from '#vscode/browse/keyspaceModel';
 import { keepTreesCurrent } from '#vscode/browse/live/keepTreesCurrent';
 import { isParentNode, type ParentNode, type TreeNode } from '#vscode/browse/treeNode';
 import { TreePublisher } from '#vscode/browse/treePublisher';
-import { PlaintextSecrets } from '#vscode/shared/atRest/plaintextSecrets';
 import { createKeyChanges } from '#vscode/shared/writes/keyChanges';
 import { FakeConnections } from './fakeConnections';
 import { rowText } from './treeText';
 
 /** The tree of a source without VS Code. Like VS Code, it draws a row again only when it is asked to. */
 export class ShownTree {
-  private readonly disposables = new DisposableStore();
+  readonly disposables = new DisposableStore();
   private readonly shownChanges = new Emitter<void>();
   private readonly expanded = new Set<TreeNode>();
   readonly connections: FakeConnections;
   readonly model: KeyspaceModel;
-  readonly plaintextSecrets = new PlaintextSecrets();
+  private readonly factChanges = new Emitter<string>();
+  private secrets: SecretsReading | undefined;
   readonly problems: unknown[] = [];
   private readonly items = new WeakMap<TreeNode, string>();
   private readonly children = new WeakMap<TreeNode, readonly TreeNode[]>();
@@ -47,9 +48,14 @@ export class ShownTree {
       showsChildren: (row: TreeNode) => this.showsChildren(row),
       showsRowDetails: () => showsRowDetails,
     };
-    const { plaintextSecrets } = this;
-    const services = { connections, plaintextSecrets, keyChanges: createKeyChanges(), log: { error: logProblem } };
+    const facts = async () => ({ secrets: () => this.secrets, onDidChange: this.factChanges.event });
+    const services = { connections, facts, keyChanges: createKeyChanges(), log: { error: logProblem } };
     this.disposables.addAll(model, keepTreesCurrent(view, services));
+  }
+
+  setSecrets(reading: SecretsReading): void {
+    this.secrets = reading;
+    this.factChanges.fire('a');
   }
 
   /** Expands the connection and these rows, one below the other. Returns the last one. */

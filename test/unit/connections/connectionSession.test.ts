@@ -18,6 +18,7 @@ describe('the session of a connection', () => {
     const session = new ConnectionSession({ id: 'a', name: 'A', endpoints: [] }, open, {
       didChangeState: ({ state }) => states.push(state.kind),
       didChangeCondition: () => undefined,
+      didReadMembers: () => undefined,
       didChangeSource: () => undefined,
       didReplaceCluster: () => states.push('replaced'),
     });

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EtcdscopeError } from '#core/base/errors';
+import { notAskedFact } from '#core/health/fact';
 import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
 import type { SampleView } from '#report/membersView';
 import { eventually } from '#test/support/eventually';
-import { ClusterMemory } from '#vscode/health/dashboard/clusterMemory';
-import { ClusterWatch, type Sample } from '#vscode/health/dashboard/clusterWatch';
+import { watchMembers } from '#test/support/watchMembers';
+import type { Sample } from '#vscode/health/dashboard/clusterWatch';
+import { MemberReadings } from '#vscode/shared/facts/memberReadings';
 import { answering, clusterOf, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
 
 /** A cluster that answers when it is told to. */
@@ -29,6 +31,8 @@ class Rounds {
   }
 }
 
+const brief = (member: MemberFacts): MemberFacts => ({ ...member, metrics: notAskedFact('notWanted') });
+
 /** Long enough for whatever follows at once. */
 function settled(): Promise<void> {
   return sleep(1);
@@ -36,14 +40,14 @@ function settled(): Promise<void> {
 
 describe('watching a cluster', () => {
   let rounds: Rounds;
-  let watch: ClusterWatch;
+  let watch: ReturnType<typeof watchMembers>;
   let samples: SampleView[];
 
   beforeEach(() => {
     rounds = new Rounds();
-    watch = new ClusterWatch({ collect: rounds.collect, intervalMilliseconds: () => 5 });
+    watch = watchMembers({ collect: rounds.collect, intervalMilliseconds: () => 5 });
     samples = [];
-    watch.onDidSample(sample => samples.push(sample));
+    watch.readings.onDidSample(sample => samples.push(sample));
   });
   afterEach(() => watch.dispose());
 
@@ -77,7 +81,7 @@ describe('watching a cluster', () => {
     assert.equal(samples.length, 1, 'what came after the stop does not count');
     watch.start();
     assert.equal(rounds.begun.length, 3);
-    assert.equal(watch.history.view.times.length, 1);
+    assert.equal(watch.readings.history.view.times.length, 1);
   });
 
   it('breaks the lines where it was stopped for long', async () => {
@@ -85,7 +89,7 @@ describe('watching a cluster', () => {
     await rounds.answer(0, at(0, answering(1)));
     await eventually('the second round', () => assert.equal(rounds.begun.length, 2));
     await rounds.answer(1, at(60, answering(1)));
-    assert.deepEqual(watch.history.view.members[0]?.series.readLatency, [2.5, null, 2.5]);
+    assert.deepEqual(watch.readings.history.view.members[0]?.series.readLatency, [2.5, null, 2.5]);
   });
 
   it('shows a member as soon as it answers', async () => {
@@ -110,9 +114,9 @@ describe('watching a cluster', () => {
     const withKeys = (id: number) => ({ ...nameless(id), metrics: { value: metricsAt(0, { keys: id }) } });
     await rounds.answer(0, at(0, withKeys(1), withKeys(2)));
     await eventually('the second round', () => assert.equal(rounds.begun.length, 2));
-    await rounds.answer(1, at(2, nameless(1), nameless(2)));
+    await rounds.answer(1, at(2, brief(nameless(1)), brief(nameless(2))));
     assert.deepEqual(
-      watch.history.view.members.map(({ name, series }) => [name, series.keys]),
+      watch.readings.history.view.members.map(({ name, series }) => [name, series.keys]),
       [
         ['http://10.0.0.1:2379', [1, 1]],
         ['http://10.0.0.2:2379', [2, 2]],
@@ -131,11 +135,11 @@ describe('watching a cluster', () => {
   });
 
   it('adds to what an earlier watch saw', async () => {
-    const memory = new ClusterMemory();
+    const memory = new MemberReadings();
     for (const seconds of [0, 2]) {
       const answers = new Rounds();
       const next = () => 5;
-      const another = new ClusterWatch({ collect: answers.collect, intervalMilliseconds: next, memory });
+      const another = watchMembers({ collect: answers.collect, intervalMilliseconds: next }, memory);
       another.start();
       await answers.answer(0, at(seconds, answering(1)));
       another.dispose();
@@ -148,7 +152,7 @@ describe('watching a cluster', () => {
     watch.start();
     await rounds.answer(0, at(0, answering(1, { metrics })));
     await eventually('the second round', () => assert.equal(rounds.begun.length, 2));
-    await rounds.answer(1, at(2, answering(1)));
+    await rounds.answer(1, at(2, brief(answering(1))));
     await eventually('the third round', () => assert.equal(rounds.begun.length, 3));
     await rounds.answer(2, at(4, unreachable(1)));
     watch.readNow();
@@ -156,7 +160,7 @@ describe('watching a cluster', () => {
       rounds.begun.map(({ isBrief }) => isBrief),
       [false, true, true, false],
     );
-    assert.deepEqual(watch.history.view.members[0]?.series.keys, [5, 5, null]);
+    assert.deepEqual(watch.readings.history.view.members[0]?.series.keys, [5, 5, null]);
   });
 
   it('goes on after a failure, which it tells', async () => {

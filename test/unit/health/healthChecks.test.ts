@@ -14,36 +14,31 @@ function gate(): { readonly opened: Promise<void>; open(): void } {
 describe('the health checks of a window', () => {
   const outcome = sampleResult([sampleCheck('quorum', 'ok')]);
 
-  it('join one that is under way, and remember what it came to', async () => {
+  it('join one that is under way, and report its outcome once', async () => {
     const end = gate();
     let runs = 0;
-    const checks = new HealthChecks(async () => {
+    const finished: unknown[] = [];
+    const examine = async () => {
       runs++;
       await end.opened;
       return outcome;
-    });
-    const finished: unknown[] = [];
-    checks.onDidFinish(check => finished.push([check.connectionId, check.outcome]));
+    };
+    const checks = new HealthChecks(examine, each => finished.push(each));
     const both = [checks.run('a'), checks.run('a')];
     end.open();
     assert.deepEqual(await Promise.all(both), [outcome, outcome]);
     await checks.run('a');
     assert.equal(runs, 2);
-    assert.equal(checks.last('a'), outcome);
-    assert.deepEqual(finished, [
-      ['a', outcome],
-      ['a', outcome],
-    ]);
+    assert.deepEqual(finished, [outcome, outcome]);
   });
 
   it('give a new one to whoever asks after a cancelled one', async () => {
     const end = gate();
-    const checks = new HealthChecks(async () => {
-      await end.opened;
-      return outcome;
-    });
     let finished = 0;
-    checks.onDidFinish(() => finished++);
+    const checks = new HealthChecks(
+      () => end.opened.then(() => outcome),
+      () => finished++,
+    );
     const cancelled = checks.run('a');
     checks.stop('a');
     const fresh = checks.run('a');
@@ -54,9 +49,11 @@ describe('the health checks of a window', () => {
   });
 
   it('keep nothing of a check that failed', async () => {
-    const checks = new HealthChecks(() => Promise.reject(new Error('no')));
+    const checks = new HealthChecks(
+      () => Promise.reject(new Error('no')),
+      () => assert.fail(),
+    );
     await assert.rejects(checks.run('a'), /no/);
-    assert.deepEqual(checks.outcomes, []);
     await assert.rejects(checks.run('a'), /no/);
   });
 });

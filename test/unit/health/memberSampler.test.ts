@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { MemberMetrics } from '#core/health/memberMetrics';
-import { MemberSampler } from '#vscode/health/dashboard/memberSampler';
+import { MemberSampler } from '#vscode/shared/facts/memberSampler';
 import { answering, histogramOf, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
 
 /** The figures of the last of several answers, a reading of /metrics each. */

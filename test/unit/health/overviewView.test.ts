@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import type { SecretsReading } from '#capabilities/encryption/shared/secretsReading';
 import { checkViews } from '#capabilities/health/checks/healthView';
-import { type ClusterKnowledge, isHealthOvertaken, overviewView } from '#capabilities/health/overview/overviewView';
-import { encryptionTile, recountedAudit } from '#capabilities/health/overview/savedTiles';
-import { allClustersText, summaryOfCluster } from '#capabilities/health/shared/clusterSummary';
+import { type OverviewKnowledge, overviewView } from '#capabilities/health/overview/overviewView';
+import { allClustersText } from '#capabilities/health/shared/clusterSummary';
 import { resultsOf, type SavedCheck, withResult } from '#capabilities/health/shared/savedResults';
+import { summarizeCluster } from '#capabilities/health/shared/summarizeCluster';
+import { EtcdscopeError } from '#core/base/errors';
 import { knownFact } from '#core/health/fact';
 import { knowledge } from '#test/support/overviewKnowledge';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from './samples';
@@ -12,16 +14,25 @@ const day = 86_400_000;
 const quorum = { voters: 3, learners: 0, quorum: 2, reachable: 3, notAsked: 0, tolerance: 1, isProven: true };
 const healthy = sampleResult([sampleCheck('quorum', 'ok')], { quorum });
 const { takenAt } = healthy.facts;
-const viewOf = (known: Partial<ClusterKnowledge>) => overviewView(knowledge({ health: healthy, ...known }));
-const tileOf = (title: string, known: Partial<ClusterKnowledge>) =>
+const viewOf = (known: Partial<OverviewKnowledge>) => overviewView(knowledge({ health: healthy, ...known }));
+const tileOf = (title: string, known: Partial<OverviewKnowledge>) =>
   viewOf(known)
     .sections.flatMap(({ tiles = [] }) => tiles)
     .find(tile => tile.title === title);
-const uncheckedOf = (known: Partial<ClusterKnowledge>) =>
+const uncheckedOf = (known: Partial<OverviewKnowledge>) =>
   viewOf(known)
     .sections.find(({ title }) => title === 'Not Checked')
     ?.tasks?.map(({ label }) => label);
 const result = (level: SavedCheck['level'], days: number) => ({ level, sentence: 'Found.', at: takenAt - days * day });
+const secretsWith = (plaintext: number): SecretsReading => ({
+  source: 'watch',
+  revision: 9n,
+  at: takenAt,
+  isLive: true,
+  count: 9,
+  sampled: 9,
+  plaintext,
+});
 
 describe('the Overview', () => {
   it('is green only for what was checked, and not long ago', () => {
@@ -47,13 +58,10 @@ describe('the Overview', () => {
     assert.deepEqual(stated.map(text => /Upgrades|Leftovers/.exec(text)?.[0]).sort(), ['Leftovers', 'Upgrades']);
   });
 
-  it('points out that a repeated check has not read the keys', () => {
-    const noticeAfter = (age: number) => {
-      const facts = { ...healthy.facts, keysReadAt: takenAt - age };
-      return viewOf({ health: { ...healthy, facts }, now: takenAt }).notice?.join();
-    };
+  it('points out that only a part of it is live', () => {
+    const noticeAfter = (age: number) => viewOf({ now: takenAt + age }).notice?.join();
     assert.equal(noticeAfter(1000), undefined);
-    assert.match(noticeAfter(600_000) ?? '', /last checked 10.min/);
+    assert.match(noticeAfter(600_000) ?? '', /other checks ran 10.min/);
   });
 
   it('has kept results before any answer, and figures without a verdict after the first ones', () => {
@@ -83,7 +91,7 @@ describe('the Overview', () => {
     const { level, sentence, detail } = viewOf({ health, live, kept }).verdict;
     assert.equal(level, 'warning');
     assert.match(sentence, /^2 of 3 voting members reachable/);
-    assert.match(viewOf({ health, live, kept }).secondVerdict?.sentence ?? '', /plaintext/);
+    assert.match(viewOf({ health, live, kept }).sections[0]?.findings?.[0]?.title ?? '', /plaintext/);
     assert.deepEqual([detail, tileOf('Backups', { health, live, kept })?.level], ['', 'warning']);
   });
 
@@ -99,26 +107,14 @@ describe('the Overview', () => {
     }
   });
 
-  it('prefers a later count of all Secrets to an audit, but not a sample', () => {
-    const figureOf = (count: number) => {
-      const kubernetes = knownFact({ secrets: { count, sampled: 3, plaintext: 3 } });
-      const health = { ...healthy, facts: { ...healthy.facts, kubernetes } } as typeof healthy;
-      return encryptionTile({ encryption: result('bad', 1) }, health, takenAt).figure;
-    };
-    assert.deepEqual([3, 900].map(figureOf), ['3 in plaintext', 'Found.']);
-  });
-
-  it('replaces an audit with a later, different count of all Secrets, which outlasts the check', () => {
-    const place = { id: 'a', endpoints: [] };
-    const saved = (check: SavedCheck) => resultsOf(withResult([], place, 'encryption', check), place);
-    const figureAfter = (plaintextSecrets: number, count = 4, at = takenAt - 5000) => {
-      const kubernetes = knownFact({ secrets: { count, sampled: 4, plaintext: 4 } });
-      const health = { ...healthy, facts: { ...healthy.facts, kubernetes } } as typeof healthy;
-      const audit = { ...result('bad', 0), at, plaintextSecrets };
-      return encryptionTile(saved(recountedAudit(saved(audit), health) ?? audit), undefined, takenAt).figure;
-    };
-    assert.equal(figureAfter(3), '4 Secrets in plaintext');
-    assert.deepEqual([figureAfter(4), figureAfter(3, 900), figureAfter(3, 4, takenAt + 1)], Array(3).fill('Found.'));
+  it('shows the Secrets in plaintext instead of an audit, and never an audit that they have outdated', () => {
+    const figureOf = (plaintext: number, encryption: SavedCheck) =>
+      tileOf('Encryption', { kept: { encryption }, secrets: secretsWith(plaintext) })?.figure;
+    assert.equal(figureOf(3, result('good', 0)), '3 in plaintext');
+    assert.equal(figureOf(0, result('warning', 0)), 'Found.');
+    assert.equal(figureOf(0, { ...result('bad', 0), isOutdated: true }), 'No plaintext found');
+    const withOthers = { ...result('bad', 0), isOutdated: true, otherProblems: 'ConfigMaps' };
+    assert.match(viewOf({ kept: { encryption: withOthers }, secrets: secretsWith(0) }).verdict.sentence, /ConfigMaps/);
   });
 
   it('does not return to an earlier good result during an outage, but keeps a bad one', () => {
@@ -131,39 +127,21 @@ describe('the Overview', () => {
     }
   });
 
-  it('warns of a blocked upgrade, but not below an outage, which it has checked at once', () => {
+  it('warns of a blocked upgrade, but not below an outage', () => {
     const kept = { etcdUpgrade: result('bad', 0) };
     assert.equal(viewOf({ kept }).verdict.level, 'warning');
     const members = [sampleMember({ linearizableRead: { problem: { code: 'cluster.noLeader', facts: {} } } })];
     const now = takenAt + day;
     const live = { ...healthy.facts, takenAt: now, members };
     assert.doesNotMatch(JSON.stringify(viewOf({ kept, live, now }).verdict), /Upgrades/);
-    assert.ok(isHealthOvertaken(knowledge({ health: healthy, live, now })));
-  });
-
-  it('asks for a new health check if a tile has a newer result for one of its problems', () => {
-    const health = sampleResult([sampleCheck('secretsEncryption', 'critical')], { quorum });
-    const members = [sampleMember({ alarms: [{ memberId: 1n, type: 'NOSPACE' }] })];
-    const full = sampleResult([sampleCheck('alarmNoSpace', 'critical')], { members });
-    const cases = [
-      { health: healthy, changes: [{ sentence: '', at: takenAt + 1, id: 1 }] },
-      { health, kept: { encryption: result('good', -1) } },
-      { health: full, live: { ...healthy.facts, takenAt: takenAt + day } },
-      { health, kept: { encryption: result('good', 1), leftovers: result('good', -1) } },
-      { health: full, live: { ...full.facts, takenAt: takenAt + day } },
-    ];
-    assert.deepEqual(
-      cases.map(known => isHealthOvertaken(knowledge({ ...known, now: takenAt + day }))),
-      [true, true, true, false, false],
-    );
   });
 
   it('says so if nothing was ever written to the cluster', () => {
     const status = knownFact(sampleStatus({ header: { ...sampleStatus({}).header, revision: 1n } }));
     const checks = [sampleCheck('quorum', 'ok'), sampleCheck('secretsEncryption', 'critical')];
     const detailOf = (...members: ReturnType<typeof sampleMember>[]) =>
-      viewOf({ health: sampleResult(checks, { quorum, members }) }).secondVerdict?.detail ?? assert.fail();
-    assert.match(detailOf(sampleMember({ status })), /^No key was ever written/);
+      viewOf({ health: sampleResult(checks, { quorum, members }) }).verdict.detail;
+    assert.match(detailOf(sampleMember({ status })), /No key was ever written/);
     assert.doesNotMatch(
       detailOf(
         sampleMember({ status }),
@@ -202,16 +180,17 @@ describe('the Overview', () => {
 
 describe('all clusters at a glance', () => {
   it('name the one whose availability is worst, and only count those with other findings', () => {
-    const open = { isClosed: false, unreachable: [] };
-    const plaintext = { summary: '9 Secrets in plaintext', problems: ['…'], isOutage: false };
-    const clusters = [
-      { name: 'a', ...summaryOfCluster(open, [plaintext]) },
-      { name: 'b', ...summaryOfCluster({ ...open, unreachable: ['etcd-2'] }, [plaintext]) },
-      { name: 'c', ...summaryOfCluster({ ...open, outage: 'no quorum' }, []) },
-      { name: 'd', ...summaryOfCluster({ ...open, isClosed: true }, [{ ...plaintext, isOutage: true }]) },
-      { name: 'e', ...summaryOfCluster(open, []) },
-      { name: 'f', ...summaryOfCluster(open, [{ ...plaintext, problems: [], isPartial: true }]) },
-    ];
+    const secrets = secretsWith(9);
+    const outage = new EtcdscopeError('cluster.noLeader', { isQuorumLost: true });
+    const known: Readonly<Record<string, Partial<OverviewKnowledge>>> = {
+      a: { secrets },
+      b: { secrets, condition: { unreachable: ['etcd-2'] } },
+      c: { condition: { unreachable: [], outage } },
+      d: { secrets, state: 'disconnected' },
+      e: {},
+      f: { secrets: secretsWith(0) },
+    };
+    const clusters = Object.entries(known).map(([name, each]) => ({ name, ...summarizeCluster(knowledge(each)) }));
     assert.equal(
       allClustersText(clusters),
       'c: no quorum · 1 more down or at risk · 1 with findings · 2 not checked · 1 not connected',

@@ -116,6 +116,7 @@ const loadedOnFirstUse = {
   'more than 100 KB that activation does not wait for': [
     'src/vscode/browse/rows',
     'src/vscode/shared/afterActivation',
+    'src/vscode/shared/facts/windowFacts',
     'src/vscode/shared/panels/reportTabs',
   ],
 };

@@ -67,7 +67,7 @@ interface WindowInput {
 
 export type AuditInput = ShapeType<typeof input> & WindowInput;
 
-export type CheckedAudit = AuditedCluster & Pick<AuditedObjects, 'plaintextSecrets' | 'plaintextByNamespace'>;
+export type CheckedAudit = AuditedCluster & Pick<AuditedObjects, 'plaintextSecrets'>;
 
 export const auditCapability: Capability<'keyspace', AuditInput, CheckedAudit, AuditButton> = {
   title: l10n.t('Audit Encryption at Rest'),
@@ -114,7 +114,7 @@ async function audit(source: Source, given: AuditInput, context: RunContext): Pr
     },
   });
   const endedAt = new Date();
-  const { report, plaintextSecrets, plaintextByNamespace } = audited;
+  const { report, plaintextSecrets } = audited;
   const [view, clusterId] = await Promise.all([describeAudit(audited, source, signal), readClusterId(source, signal)]);
   return {
     record: {
@@ -138,7 +138,6 @@ async function audit(source: Source, given: AuditInput, context: RunContext): Pr
     omitted: rows.omitted,
     outcome: policy && judgePolicy(report, policy, configuration, isCorruptedSnapshot(source)),
     plaintextSecrets,
-    plaintextByNamespace,
   };
 }
 

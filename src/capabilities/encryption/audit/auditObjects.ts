@@ -1,3 +1,4 @@
+import { latin1FromBytes } from '#core/base/bytes';
 import { type AuditOptions, auditEncryption } from '#core/encryption/auditEncryption';
 import type { AuditedObject, AuditReport } from '#core/encryption/auditReport';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
@@ -9,10 +10,8 @@ import type { VerdictContext } from './auditVerdict';
 
 export interface AuditedObjects extends VerdictContext {
   readonly report: AuditReport;
-  /** Only those below the usual prefixes, such as `/registry`. Undefined if the audit did not include them. */
-  readonly plaintextSecrets: number | undefined;
-  /** Their number in each namespace that has any. */
-  readonly plaintextByNamespace: ReadonlyMap<string, number>;
+  /** The keys of the Secrets in plaintext, as in a `SecretsReading`. Undefined if the audit did not include Secrets. */
+  readonly plaintextSecrets: readonly string[] | undefined;
 }
 
 /**
@@ -28,23 +27,20 @@ export async function auditObjects(
   const { prefixes, configuration } = options;
   const context = { isExpected: expectationOf(configuration), hasConfiguration: configuration !== undefined };
   const includesSecrets = prefixes.some(prefix => isOfSecrets(prefix, reader.etcdPrefixes));
-  let plaintextSecrets = 0;
-  const plaintextByNamespace = new Map<string, number>();
+  const plaintextSecrets: string[] = [];
   const report = await auditEncryption(reader, {
     ...options,
     onObjects: objects => {
       for (const object of objects) {
         if (includesSecrets && object.provider === 'plaintext' && isOfSecrets(object.key, reader.etcdPrefixes)) {
-          plaintextSecrets++;
-          const { namespace = '' } = object;
-          plaintextByNamespace.set(namespace, (plaintextByNamespace.get(namespace) ?? 0) + 1);
+          plaintextSecrets.push(latin1FromBytes(object.key));
         }
         rows.add(rowOf(object, context));
       }
     },
   });
   rows.markLabelled(unprovenIn(report));
-  return { ...context, report, plaintextSecrets: includesSecrets ? plaintextSecrets : undefined, plaintextByNamespace };
+  return { ...context, report, plaintextSecrets: includesSecrets ? plaintextSecrets.sort() : undefined };
 }
 
 /** Returns the KMS providers by resource of which no value could be decrypted, because their plugin did not respond. */

@@ -146,7 +146,7 @@ function labeledButton(id: FindingAction): Action {
   return { id, label: actionLabels[id] };
 }
 
-export function resourceBars({ resources }: AuditView): readonly Section[] {
+export function resourceBars({ resources }: Pick<AuditView, 'resources'>): readonly Section[] {
   const shares = resources.map(({ name, segments }) => ({
     name,
     parts: bySeverity

@@ -49,12 +49,24 @@ export function verdictText(report: AuditReport, context: VerdictContext): Audit
       .filter(Boolean)
       .join(' '),
   };
+  if (lacksKubernetes(report)) {
+    const sentence = l10n.t('No Kubernetes Secrets were found, so this audit does not apply.');
+    return { level: 'information', sentence, summary, detail: '', actions: [] };
+  }
   const { severity } = report.verdict;
   const verdict: ReportView['verdict'] =
     severity === 'ok'
       ? goodIfSeen(isProven(report, proof, context), wording, { ...wording, level: 'information' })
       : { ...wording, level: severity === 'critical' ? 'bad' : 'warning' };
   return { ...wording, ...verdict, actions: actionsOf(proof, context) };
+}
+
+/** Returns true if the only finding is that there is no resource for Secrets, as in the etcd of an application. */
+function lacksKubernetes({ total, findings, isIncomplete }: AuditReport): boolean {
+  const isMissing = ({ code, resource, facts }: AuditReport['findings'][number]) =>
+    code === 'policyNotChecked' && resource === 'secrets' && facts?.isKnown === false;
+  const problems = findings.filter(({ severity }) => severity === 'critical' || severity === 'warning');
+  return total === 0 && !isIncomplete && problems.length > 0 && problems.every(isMissing);
 }
 
 const maxNamedRules = 3;
@@ -97,13 +109,7 @@ function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExp
     plain.find(({ resource }) => resource === 'secrets') ?? plain.find(({ resource }) => isExpected(resource));
   if (worst) {
     const { resource, all, count } = worst;
-    const sentence =
-      count === all
-        ? l10n.t('Not encrypted: {objects}.', { objects: countText(count, resource) })
-        : l10n.t('Not encrypted: {count} of {objects}.', {
-            count: numberText(count),
-            objects: countText(all, resource),
-          });
+    const sentence = describePlaintext(count, all, resource);
     const others = plain.filter(each => each !== worst && isExpected(each.resource));
     const inOthers = countText(
       sumOf(others, each => each.count),
@@ -182,6 +188,13 @@ function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExp
         sentence: `${current} ${l10n.t('Not encrypted with the current key: {stale}.', { stale: numberText(stale) })}`,
         summary: l10n.t('{stale} encrypted with an old key', { stale: numberText(stale) }),
       };
+}
+
+/** Returns the sentence for `count` of `all` objects of a resource that are not encrypted. */
+export function describePlaintext(count: number, all: number, resource: string): string {
+  return count === all
+    ? l10n.t('Not encrypted: {objects}.', { objects: countText(count, resource) })
+    : l10n.t('Not encrypted: {count} of {objects}.', { count: numberText(count), objects: countText(all, resource) });
 }
 
 function describeEarlierPlaintext(report: AuditReport, earlier: number): string {

@@ -53,14 +53,20 @@ export interface AuditView {
   readonly types: readonly GroupView[];
 }
 
-/** The result of an audit in the status bar. It contains counts, but no names of audited objects. */
-export interface SavedVerdict extends Pick<AuditView['verdict'], 'level' | 'sentence' | 'summary'> {
-  /** Milliseconds since 1970. */
+/** The result of an audit that is kept for later windows. It contains counts, but no names of audited objects. */
+export interface SavedVerdict extends Pick<AuditView['verdict'], 'level' | 'sentence'> {
+  /** The sentence in a few words. */
+  readonly summary?: string | undefined;
+  /** When the audit began, in milliseconds since 1970. */
   readonly at: number;
-  /** How many Secrets are plaintext. Absent if no audit included them. */
+  /** The audited revision, in decimal digits. */
+  readonly revision?: string | undefined;
+  /** How many Secrets are plaintext. Absent if the audit did not include them. */
   readonly plaintextSecrets?: number | undefined;
+  /** The resources other than Secrets that have a problem, as a list for a sentence. */
+  readonly otherProblems?: string | undefined;
   /** The result by resource, for comparison with the next audit. */
-  readonly figures?: readonly AuditFigure[];
+  readonly figures?: readonly AuditFigure[] | undefined;
   /** Identifies the EncryptionConfiguration that was compared with. */
   readonly configurationDigest?: string | undefined;
 }

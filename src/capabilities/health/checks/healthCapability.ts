@@ -2,9 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Shape, ShapeType } from '#core/base/shape';
 import { collectFacts, collectKineFacts } from '#core/health/collectFacts';
 import { evaluateHealth } from '#core/health/evaluateHealth';
-import type { HealthFacts } from '#core/health/healthFacts';
 import type { HealthReport } from '#core/health/healthReport';
-import { reusableKeyFacts } from '#core/health/kubernetesFacts';
 import type { ThresholdChanges } from '#core/health/thresholds';
 import { sshHosts } from '#report/connectionConfiguration';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
@@ -38,8 +36,6 @@ const input = inputOf({
 interface RepeatedCheck {
   readonly isLight?: boolean;
   readonly earlier?: HealthReport | undefined;
-  /** The facts of an earlier check, whose sample of the keyspace is used again. */
-  readonly keysFrom?: HealthFacts | undefined;
 }
 
 export const healthCapability: Capability<
@@ -54,14 +50,12 @@ export const healthCapability: Capability<
   forUnreachedNodes: 'diagnose',
   effect: 'reads',
   input,
-  run: async (source, { thresholds, only, isLight = false, earlier, keysFrom }, context) => {
+  run: async (source, { thresholds, only, isLight = false, earlier }, context) => {
     const { configuration, store } = source;
-    const reused = keysFrom && reusableKeyFacts(keysFrom);
     let { reader } = source;
     const collected = await (store.isKine ? collectKineFacts : collectFacts)(store, {
       signal: context.signal,
       isLight,
-      skipsKeys: reused !== undefined,
       onCopy: copy => {
         reader = { ...copy, etcdPrefixes: source.etcdPrefixes };
       },
@@ -69,12 +63,10 @@ export const healthCapability: Capability<
     const readsNodes = only !== 'security' && !store.isKine && sshHosts(configuration).length > 0;
     const [objectProblems, backups, nodes] = await Promise.all([
       isLight || only === 'security' ? undefined : findObjectProblems({ ...source, reader }, collected, context),
-      only === 'security'
-        ? undefined
-        : (keysFrom?.backups ?? findBackupFacts({ ...source, reader }, collected, context)),
+      only === 'security' ? undefined : findBackupFacts({ ...source, reader }, collected, context),
       readsNodes ? context.examineNodes?.(configuration) : undefined,
     ]);
-    const ofKeys = objectProblems ? { objectProblems, durationMilliseconds: Date.now() - collected.takenAt } : reused;
+    const ofKeys = objectProblems && { objectProblems, durationMilliseconds: Date.now() - collected.takenAt };
     const facts = { ...collected, ...ofKeys, ...(backups && { backups }) };
     return { kind: 'examined', configuration, facts, nodes, report: evaluateHealth(facts, thresholds, only, earlier) };
   },

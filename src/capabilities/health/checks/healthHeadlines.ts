@@ -11,7 +11,7 @@ import { countStatuses } from '#core/health/evaluateHealth';
 import { isProblemStatus } from '#core/health/gradeStatus';
 import { sshHosts } from '#report/connectionConfiguration';
 import { firstNames } from '#report/messageText';
-import { goodIfSeen, type Verdict } from '#report/verdict';
+import { goodIfSeen, joinVerdicts, type Verdict } from '#report/verdict';
 import type { HealthResult } from './healthOutcome';
 import { countsText, verdictReasons } from './healthVerdict';
 import type { CheckView } from './healthView';
@@ -35,11 +35,30 @@ export function healthHeadlines(result: HealthResult, views: readonly CheckView[
   return new Map([...areas].map(area => [area, headlineOf(area, result, viewsOf(area))]));
 }
 
+/**
+ * Returns the one headline of a page: the more urgent area, with the other one below it. It has no counts, because the
+ * sections of the page have them.
+ */
+export function singleHeadline(result: HealthResult, views: readonly CheckView[]): Verdict {
+  const areas = [...healthHeadlines(result, views).keys()];
+  const [first, second] = areas.map(area => describeArea(area, result, views));
+  return joinVerdicts(first as Verdict, second);
+}
+
 function headlineOf(area: HealthArea, result: HealthResult, views: readonly CheckView[]): Verdict {
+  const verdict = describeArea(area, result, views);
+  const [, ...others] = verdictReasons(views);
+  const rest = [...others.map(sentence => `${sentence}.`), countsText({ counts: countStatuses(views) })];
+  return { ...verdict, detail: [verdict.detail, ...rest].join(' ').trim() };
+}
+
+/** Returns the headline of one area, without counts. */
+export function describeArea(area: HealthArea, result: HealthResult, all: readonly CheckView[]): Verdict {
+  const views = all.filter(({ id }) => areaOfCheck(id) === area);
   const { report, facts, nodes, configuration } = result;
   const status = report.verdicts[area];
   const server = facts.kine ? 'kine' : 'etcd';
-  const [reason = '', ...others] = verdictReasons(views);
+  const [reason = ''] = verdictReasons(views);
   const names = views.filter(({ id }) => report.notChecked.includes(id)).map(({ name }) => name);
   const revisions = facts.members.map(({ status }) => status.value?.header.revision);
   // A member that starts with a wrong data directory creates a new cluster there, which passes every check.
@@ -59,15 +78,13 @@ function headlineOf(area: HealthArea, result: HealthResult, views: readonly Chec
           id === 'gateway' && !isProblemStatus(status) && items.length > 0 && !facts.kubernetes,
       )
       .map(({ found }) => `${found}.`),
-    ...others.map(sentence => `${sentence}.`),
-    countsText({ counts: countStatuses(views) }),
   ]).join(' ');
   const labeled = (sentence: string) =>
     area === 'security' ? l10n.t('Security and versions: {0}', sentence) : sentence;
   const [fault] = area === 'operation' ? (nodes?.faults ?? []) : [];
   if (fault) {
     // The members show what follows from a fault, and the nodes show its cause.
-    return { level: 'bad', sentence: fault, detail: isProblemStatus(status) ? `${reason}. ${detail}` : detail };
+    return { level: 'bad', sentence: fault, detail: isProblemStatus(status) ? `${reason}. ${detail}`.trim() : detail };
   }
   if (isProblemStatus(status)) {
     const isServing = views.every(

@@ -1,8 +1,8 @@
 import type { EtcdscopeError } from '#core/base/errors';
 import type { CheckStatus } from '#core/health/checkResult';
+import { judgeClusterCondition } from '#core/health/clusterCondition';
 import type { HealthFacts } from '#core/health/healthFacts';
 import type { HealthReport } from '#core/health/healthReport';
-import { isDown } from '#core/health/quorum';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { NodeFindings } from '../../capability';
 
@@ -60,17 +60,9 @@ export function takenAtOf(outcome: HealthOutcome): number {
   return outcome.kind === 'unreached' ? outcome.takenAt : outcome.report.takenAt;
 }
 
-/**
- * Returns the time of what a check knows about keys, in milliseconds since 1970. A repeated check asks only the
- * members.
- */
-export function keysReadAt(outcome: HealthOutcome): number {
-  return (outcome.kind === 'examined' ? outcome.facts.keysReadAt : undefined) ?? takenAtOf(outcome);
-}
-
-/** Returns true if a member did not respond. Members that were not contacted do not count. */
-export function isAnyMemberDown(outcome: HealthOutcome): boolean {
-  return outcome.kind === 'unreached' || outcome.facts.members.some(isDown);
+/** Returns true for a check during an outage, which could not read the keys. */
+export function isOfOutage(outcome: HealthOutcome): boolean {
+  return outcome.kind === 'unreached' || judgeClusterCondition(outcome.facts).outage !== undefined;
 }
 
 /**
@@ -87,4 +79,4 @@ export function healthExport(outcome: HealthOutcome): object {
 }
 
 /** The reason why a report may be outdated. */
-export type OutdatedReason = 'changed' | 'checking' | 'disconnected';
+export type OutdatedReason = 'changed' | 'disconnected';

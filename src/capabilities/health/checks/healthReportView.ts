@@ -21,7 +21,7 @@ import { sentencesOf, withoutPeriod } from '#report/sentences';
 import { dateTimeText } from '#report/timeText';
 import { unconfirmed, type Verdict } from '#report/verdict';
 import { levelOfStatus } from '#report/verdictLevels';
-import { healthHeadlines } from './healthHeadlines';
+import { healthHeadlines, singleHeadline } from './healthHeadlines';
 import {
   type HealthOutcome,
   type HealthResult,
@@ -72,17 +72,16 @@ export function healthReport(outcome: HealthOutcome, options: ReportOptions): Re
 
 /** Returns the report for a tab, which folds the details of what can wait, and never calls an outdated result good. */
 export function healthPage(outcome: HealthOutcome, options: ReportOptions): ReportView<HealthButton> {
-  const view = healthReport(outcome, options);
+  const { secondVerdict: _, ...view } = healthReport(outcome, options);
   if (outcome.kind === 'unreached') {
     return { ...view, verdictActions: [{ id: 'diagnose', label: l10n.t('Diagnose'), isPrimary: true }] };
   }
-  const judge = (verdict: Verdict) => (options.outdated ? unconfirmed(verdict) : verdict);
+  const verdict = singleHeadline(outcome, checkViews(outcome, options.wording));
   // During an outage, the findings are expanded, so that the remedy is visible without a click.
   const isBrief = !judgeClusterCondition(outcome.facts).outage;
   return {
     ...view,
-    verdict: judge(view.verdict),
-    ...(view.secondVerdict && { secondVerdict: judge(view.secondVerdict) }),
+    verdict: options.outdated ? unconfirmed(verdict) : verdict,
     sections: view.sections.map(section =>
       section.findings && !section.isFolded ? { ...section, isBrief } : { ...section, isFolded: true },
     ),
@@ -101,7 +100,6 @@ function examined(result: HealthResult, { wording }: ReportOptions): Content {
       ...(facts.kine ? ['kine'] : clusterText(facts)),
       ...linkText(facts),
       dateTimeText(report.takenAt, textLanguage),
-      facts.keysReadAt ? l10n.t('keys read {0}', dateTimeText(facts.keysReadAt, textLanguage)) : undefined,
       l10n.t('took {time}', { time: millisecondsText(report.durationMilliseconds) }),
     ]),
     takenAt: report.takenAt,

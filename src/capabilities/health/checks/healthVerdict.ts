@@ -45,12 +45,9 @@ export function verdictWord(verdict: CheckStatus): string {
 export function outdatedText(reason: OutdatedReason): string {
   const texts: Readonly<Record<OutdatedReason, string>> = {
     changed: l10n.t(
-      'The condition of the cluster has changed since this check. Run **etcd: Run Health Check** for the current state.',
+      'The members have changed since this check. Their state is current: refresh to repeat the other checks.',
     ),
-    checking: l10n.t('The condition of the cluster has changed since this check. A new check is running.'),
-    disconnected: l10n.t(
-      'The connection was closed after this check. Run **etcd: Run Health Check** for the current state.',
-    ),
+    disconnected: l10n.t('The connection was closed after this check.'),
   };
   return texts[reason];
 }

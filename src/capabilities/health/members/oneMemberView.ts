@@ -23,7 +23,7 @@ export interface KnownMember {
   readonly member: MemberFacts;
   /**
    * When it last returned a status, in milliseconds since 1970; undefined if it never did. It may have been up for
-   * longer: the dashboard only checks members while it is visible.
+   * longer: members are only checked while a view of their cluster is visible.
    */
   readonly checkedAt?: number;
   /** The time of the first check after that, in which it returned none. */

@@ -20,6 +20,8 @@ import { describeMembers, proxyView, quorumLevel } from '../members/quorumView';
 export interface JudgedTile extends ReportTile {
   /** The sentence for the headline, if it shows a problem. */
   readonly problem?: string;
+  /** When its facts were read, in milliseconds since 1970. Absent for the members, which are followed. */
+  readonly readAt?: number;
   /** The health checks that find the same problem. */
   readonly checks?: readonly CheckId[];
   /** True if the problem can stop the cluster. */

@@ -3,32 +3,23 @@ import { presentItems } from '#core/base/collections';
 import type { HealthArea } from '#core/health/checkResult';
 import { alwaysThreatensService, areaOfCheck } from '#core/health/checkTraits';
 import { judgeClusterCondition } from '#core/health/clusterCondition';
-import { isProblemStatus } from '#core/health/gradeStatus';
 import type { ClusterFacts, FirstAnswers } from '#core/health/healthFacts';
 import type { CheckId } from '#core/health/healthReport';
-import type { ThresholdChanges } from '#core/health/thresholds';
 import { about, type ButtonAbout, type PlainButton } from '#report/buttons';
 import { shortenedKey } from '#report/keyInput';
 import { kineSentence } from '#report/kineSentence';
 import { ageText, keysText, numberText } from '#report/messageText';
-import { nameCommand } from '#report/nameCommand';
 import type { ReportAction, ReportFinding, ReportLine, ReportSection, ReportView } from '#report/reportView';
 import { withoutPeriod } from '#report/sentences';
-import { goodIfSeen, type Verdict } from '#report/verdict';
+import { goodIfSeen, joinVerdicts, type Verdict } from '#report/verdict';
 import { levelRanks } from '#report/verdictLevels';
 import { isSilence, silenceText } from '../../silenceText';
-import { healthHeadlines } from '../checks/healthHeadlines';
-import {
-  type HealthOutcome,
-  keysReadAt,
-  type OutdatedReason,
-  storesKubernetes,
-  takenAtOf,
-} from '../checks/healthOutcome';
+import { describeArea } from '../checks/healthHeadlines';
+import { type HealthOutcome, storesKubernetes, takenAtOf } from '../checks/healthOutcome';
 import { type HealthButton, healthReport } from '../checks/healthReportView';
 import { clusterText, linkText } from '../checks/healthVerdict';
-import { checkViews, type Wording } from '../checks/healthView';
-import type { ResultsOfCluster } from '../shared/savedResults';
+import { type CheckView, checkViews } from '../checks/healthView';
+import type { ClusterKnowledge } from '../shared/clusterKnowledge';
 import { finderField, glanceSections, rareFinding } from './glance';
 import { emptyTile, type JudgedTile, membersTile, spaceTile } from './liveTiles';
 import { backupTile, encryptionTile, leftoversTile, upgradesTile } from './savedTiles';
@@ -45,28 +36,13 @@ export interface OwnChange {
 }
 
 /** `undo` has the id of a change. */
-export type OverviewButton = HealthButton | PlainButton<'showHealth'> | ButtonAbout<'undo', number>;
+export type OverviewButton = HealthButton | PlainButton<'showHealth' | 'refresh'> | ButtonAbout<'undo', number>;
 
-/** What is known about a cluster so far. The parts arrive independently. */
-export interface ClusterKnowledge {
-  readonly name: string;
-  readonly state: 'connected' | 'kine' | 'connecting' | 'disconnected' | 'failed';
-  /** Why the connection or its check has failed, as a sentence. */
-  readonly failure?: string | undefined;
-  readonly health?: HealthOutcome | undefined;
-  readonly outdated?: OutdatedReason | undefined;
-  /** The latest state of the members, which is polled while the Overview is visible. */
-  readonly live?: ClusterFacts | undefined;
-  /** The last of these states in which a member answered. */
-  readonly lastReached?: ClusterFacts | undefined;
+/** What only the Overview shows. */
+export interface OverviewKnowledge extends ClusterKnowledge {
   readonly firstAnswers?: FirstAnswers | undefined;
-  readonly kept: ResultsOfCluster;
   /** The writes of this window, newest first. */
-  readonly changes: readonly OwnChange[];
-  readonly thresholds: ThresholdChanges;
-  readonly wording: Wording;
-  /** Milliseconds since 1970. */
-  readonly now: number;
+  readonly changes?: readonly OwnChange[];
 }
 
 /** Milliseconds for which a reading of the members counts as live. */
@@ -80,16 +56,11 @@ const maxListed = 3;
  * Returns the Overview of a cluster. It states each problem once: the worst in the headline, the others in a list or in
  * their tile. The checks that have passed are on the page Health.
  */
-export function overviewView(known: ClusterKnowledge): ReportView<OverviewButton> {
-  const { name, state, health, wording, outdated, now } = known;
-  const report = health && healthReport(health, { wording, outdated });
-  const facts = state === 'kine' ? undefined : newestFacts(known);
-  const isBlocked =
-    health?.kind === 'unreached' ? !facts : facts !== undefined && !!judgeClusterCondition(facts).outage;
-  const tiles = tilesOf(known, facts, isBlocked);
-  const findings = readFindings(known, report, tiles);
+export function overviewView(known: OverviewKnowledge): ReportView<OverviewButton> {
+  const { name, state, health, now } = known;
+  const { report, facts, isBlocked, tiles, findings } = judge(known);
   const head = headline(known, report, findings, tiles);
-  const notice = report?.notice ?? oldKeysNotice(known);
+  const notice = known.outdated === 'disconnected' ? report?.notice : oldKeysNotice(known);
   const glance = glanceSections(tiles.map(tile => withoutRepetition(tile, findings, head)));
   // If no member is reachable, the sections of the report contain the remedy.
   const remedies = health?.kind === 'unreached' ? (report?.sections ?? []) : [];
@@ -100,66 +71,73 @@ export function overviewView(known: ClusterKnowledge): ReportView<OverviewButton
       ...(facts ? clusterText(facts) : []),
       ...keyCount(health),
       ...(health?.kind === 'examined' ? linkText(health.facts) : []),
-      health && l10n.t('checked {0}', ageText(keysReadAt(health), now)),
+      health && l10n.t('checked {0}', ageText(takenAtOf(health), now)),
     ]),
     ...(notice && { notice }),
     finder: finderField(),
     ...head,
     sections: [
-      ...attentionSections(known, [...findings, ...tiles.flatMap(tile => unlistedFinding(tile, findings) ?? [])], head),
+      ...attentionSections(known, findings, tiles, head),
       // No other check can run during an outage.
       ...glance.filter(section => section.tiles || !isBlocked),
       ...remedies.map((section, index) => ({ ...section, isFolded: index > 0 })),
       ...changeSections(known).map(section => ({ ...section, isDimmed: isBlocked })),
     ],
-    actions: report ? [{ id: 'runHealthCheck', label: l10n.t('Run Health Check'), isRefresh: true }] : [],
+    actions: report ? [{ id: 'refresh', label: l10n.t('Check Again'), isRefresh: true }] : [],
   };
 }
 
-/** The headline follows the members within seconds, so all of it would seem to be current. */
-function oldKeysNotice({ health, now }: ClusterKnowledge): ReportView['notice'] {
-  if (health?.kind !== 'examined' || now - keysReadAt(health) < recentKeysAge) {
+function judge(known: OverviewKnowledge) {
+  const { state, health, wording, outdated } = known;
+  const report = health && healthReport(health, { wording, outdated });
+  const facts = state === 'kine' ? undefined : newestFacts(known);
+  const isBlocked =
+    health?.kind === 'unreached' ? !facts : facts !== undefined && !!judgeClusterCondition(facts).outage;
+  return { report, facts, isBlocked, tiles: tilesOf(known, facts, isBlocked), findings: readFindings(known, report) };
+}
+
+/** Returns the problems that the Overview shows, the most urgent first. */
+export function listProblems(known: ClusterKnowledge): readonly Problem[] {
+  const { findings, tiles } = judge(known);
+  return problemsOf(findings, tiles);
+}
+
+/** The headline follows the members and the Secrets within seconds, so all of it would seem to be current. */
+function oldKeysNotice({ health, changes = [], now }: OverviewKnowledge): ReportView['notice'] {
+  if (health?.kind !== 'examined') {
     return undefined;
   }
-  return [
-    l10n.t(
-      'Keys and values were last checked {0}. Run {1} to read them again.',
-      ageText(keysReadAt(health), now),
-      nameCommand('health'),
-    ),
-  ];
+  const { takenAt } = health.facts;
+  if (now - takenAt >= recentKeysAge) {
+    return [l10n.t('Only what is marked as live is current: the other checks ran {0}.', ageText(takenAt, now))];
+  }
+  return changes.some(({ at }) => at > takenAt) ? [l10n.t('You have changed keys since the last check.')] : undefined;
 }
 
 interface CheckFinding extends ReportFinding<HealthButton> {
   readonly check: CheckId;
+  readonly alert: CheckView['alert'];
+  /** Milliseconds since 1970. */
+  readonly readAt: number;
 }
 
-/**
- * Returns the findings of the health check. An audit that has counted all plaintext Secrets replaces the count of a
- * sample.
- */
 function readFindings(
   { health, wording }: ClusterKnowledge,
   report: ReportView<HealthButton> | undefined,
-  tiles: readonly JudgedTile[],
 ): readonly CheckFinding[] {
-  const [first] = report?.sections ?? [];
-  if (health?.kind !== 'examined' || !first?.findings || first.isFolded) {
+  const section = report?.sections.find(({ findings, isFolded }) => findings && !isFolded);
+  if (health?.kind !== 'examined' || !section?.findings) {
     return [];
   }
   const views = checkViews(health, wording);
-  const { sampled = 0, count = 0 } = health.facts.kubernetes?.value?.secrets ?? {};
-  const audit = tiles.find(
-    ({ checks, level }) => sampled < count && level === 'bad' && checks?.includes('secretsEncryption'),
-  );
-  return first.findings.map((finding, index) => {
-    const check = views[index]?.id ?? 'quorum';
-    return { ...finding, check, ...(check === 'secretsEncryption' && audit?.problem && { title: audit.problem }) };
+  return section.findings.map((finding, index) => {
+    const { id: check = 'quorum', alert } = views[index] ?? {};
+    return { ...finding, check, alert, readAt: health.facts.takenAt };
   });
 }
 
-function isHeadline(sentence: string, { verdict, secondVerdict }: Headline): boolean {
-  return [verdict, secondVerdict].some(each => each && withoutPeriod(each.sentence) === withoutPeriod(sentence));
+function isHeadline(sentence: string, { verdict }: Headline): boolean {
+  return withoutPeriod(verdict.sentence) === withoutPeriod(sentence);
 }
 
 /**
@@ -172,22 +150,25 @@ function unlistedFinding(tile: JudgedTile, findings: readonly CheckFinding[]): R
 
 function attentionSections(
   { health }: ClusterKnowledge,
-  findings: readonly ReportFinding<HealthButton>[],
+  findings: readonly CheckFinding[],
+  tiles: readonly JudgedTile[],
   head: Headline,
 ): readonly ReportSection<OverviewButton>[] {
   const title = l10n.t('Needs Attention');
-  const others = findings.filter(finding => !isHeadline(finding.title, head));
+  const isOther = ({ title }: ReportFinding<HealthButton>) => !isHeadline(title, head);
+  const others = findings.filter(isOther);
+  const ofTiles = tiles.flatMap(tile => unlistedFinding(tile, findings) ?? []).filter(isOther);
   const isOutage = health?.kind === 'examined' && judgeClusterCondition(health.facts).outage !== undefined;
   const worst = findings.find(finding => withoutPeriod(finding.title) === withoutPeriod(head.verdict.sentence));
   // During an outage, the remedy is visible without a click. The headline has its title and its buttons.
   const remedies = isOutage && worst ? [remedySection(worst)] : [];
-  if (others.length === 0) {
+  if (others.length + ofTiles.length === 0) {
     return remedies;
   }
   const listed = others.slice(0, maxListed).map(finding => ({ ...finding, isUrgent: isOutage && finding.isUrgent }));
   const label = l10n.t('Show {0} More in Health', numberText(others.length - listed.length));
   const tasks = others.length > listed.length ? [{ id: 'showHealth', label, isLink: true } as const] : undefined;
-  return [...remedies, { title, findings: listed, isBrief: true, tasks }];
+  return [...remedies, { title, findings: [...listed, ...ofTiles], isBrief: true, tasks }];
 }
 
 function remedySection({ items, paragraphs, commands }: ReportFinding<HealthButton>): ReportSection {
@@ -203,38 +184,6 @@ function withoutRepetition(tile: JudgedTile, findings: readonly CheckFinding[], 
   return isFound || (problem !== undefined && isHeadline(problem, head)) ? { ...tile, detail: '' } : tile;
 }
 
-/**
- * Returns true if this window has written since the health check, or if a tile has an outage or a newer result for one
- * of its problems.
- */
-export function isHealthOvertaken({ health, live, kept, changes, thresholds, now }: ClusterKnowledge): boolean {
-  if (health?.kind !== 'examined') {
-    return false;
-  }
-  const { report, facts } = health;
-  const spaceProblem = (of: ClusterFacts) => spaceTile(of, '', thresholds).problem;
-  const results = presentItems([
-    { at: kept.encryption?.at, tile: encryptionTile(kept, undefined, 0) },
-    { at: kept.leftovers?.at, tile: leftoversTile(kept, undefined, 0) },
-    // The delay bounds the load if the readings keep contradicting the checks.
-    live && spaceProblem(facts) && !spaceProblem(live)
-      ? { at: live.takenAt - liveAge, tile: spaceTile(facts, '', thresholds) }
-      : undefined,
-  ]);
-  const isNewer = (at: number) => at > facts.takenAt && at <= now;
-  return (
-    changes.some(({ at }) => isNewer(at)) ||
-    (!!live &&
-      !!judgeClusterCondition(live).outage &&
-      !judgeClusterCondition(facts).outage &&
-      isNewer(live.takenAt - liveAge)) ||
-    results.some(
-      ({ at = 0, tile }) =>
-        isNewer(at) && report.checks.some(({ id, status }) => tile.checks?.includes(id) && isProblemStatus(status)),
-    )
-  );
-}
-
 /** Returns the latest facts about the members; undefined if a later check has reached none of them. */
 function newestFacts({ live, health }: ClusterKnowledge): ClusterFacts | undefined {
   if (!health || (live && live.takenAt >= takenAtOf(health))) {
@@ -243,8 +192,8 @@ function newestFacts({ live, health }: ClusterKnowledge): ClusterFacts | undefin
   return health.kind === 'examined' ? health.facts : undefined;
 }
 
-function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlocked: boolean): readonly JudgedTile[] {
-  const { state, health, kept, thresholds, now } = known;
+function tilesOf(known: OverviewKnowledge, facts: ClusterFacts | undefined, isBlocked: boolean): readonly JudgedTile[] {
+  const { state, health, secrets, kept, thresholds, now } = known;
   const isLive = state === 'connected' && facts !== undefined && now - facts.takenAt < liveAge;
   const age = describeAge(facts, isLive, now);
   // A good result that is no longer live is shown as neutral.
@@ -256,7 +205,7 @@ function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlo
     isBlocked && (tile.level === 'good' || tile.level === 'information') && !(health && storesKubernetes(health))
       ? { ...emptyTile(tile), isRare: tile.isRare }
       : dimmed(tile);
-  const has = { kubernetes: !health || storesKubernetes(health) !== false, etcd: state !== 'kine' };
+  const has = { kubernetes: !health || storesKubernetes(health) !== false, etcd: state !== 'kine' && state !== 'file' };
   const first = state === 'connected' && !facts && !health ? known.firstAnswers : undefined;
   const current = spaceTile(facts, age, thresholds, first);
   const last = current.isEmpty && isBlocked ? known.lastReached : undefined;
@@ -265,7 +214,7 @@ function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlo
   return presentItems([
     has.etcd && aged(membersTile(facts, age, thresholds, first)),
     dimmed(aged(space)),
-    has.kubernetes && unconfirmed(encryptionTile(kept, health, now)),
+    has.kubernetes && unconfirmed(encryptionTile(kept, secrets, now)),
     has.etcd && backupTile(kept, health, now),
     dimmed(upgradesTile(kept, has, now)),
     has.kubernetes && unconfirmed(leftoversTile(kept, health, now)),
@@ -279,14 +228,20 @@ function describeAge(facts: ClusterFacts | undefined, isLive: boolean, now: numb
   return facts ? ageText(facts.takenAt, now) : '';
 }
 
-interface Problem {
+export interface Problem {
   readonly level: 'warning' | 'bad';
   readonly sentence: string;
   readonly actions: readonly ReportAction<OverviewButton>[];
   readonly area: HealthArea;
+  readonly check: CheckId | undefined;
+  /** What it means for the availability, in a few words. */
+  readonly alert?: CheckView['alert'];
+  readonly isThreat?: boolean | undefined;
+  /** When it was found, in milliseconds since 1970. Absent if it is followed. */
+  readonly readAt: number | undefined;
 }
 
-type Headline = Pick<ReportView<OverviewButton>, 'secondVerdict' | 'verdict' | 'verdictActions'>;
+type Headline = Pick<ReportView<OverviewButton>, 'verdict' | 'verdictActions'>;
 
 function headline(
   known: ClusterKnowledge,
@@ -313,7 +268,7 @@ function headline(
   if (failure !== undefined) {
     const sentence = l10n.t('The cluster cannot be checked');
     return {
-      verdict: { level: 'bad', sentence, detail: failure },
+      verdict: { level: 'bad', sentence, detail: failure.sentence },
       verdictActions: [diagnose, edit, { ...connect, isPrimary: false }],
     };
   }
@@ -327,35 +282,29 @@ function headline(
   if (!worst) {
     return { verdict: calmVerdict(known) };
   }
-  const verdictOf = (area: HealthArea) => problemVerdict(problems.filter(problem => problem.area === area));
-  const otherArea = worst.area === 'security' ? 'operation' : 'security';
-  const secondVerdict = verdictOf(otherArea) ?? (otherArea === 'operation' ? workingVerdict(known) : undefined);
+  // The problems of both areas are listed below. That etcd works is not, although it is the first question.
+  const working = problems.some(({ area }) => area === 'operation') ? undefined : workingVerdict(known);
   return {
-    verdict: verdictOf(worst.area) as Verdict,
+    verdict: joinVerdicts({ level: worst.level, sentence: worst.sentence, detail: '' }, working),
     verdictActions: worst.actions.map((action, index) => ({ ...action, isPrimary: index === 0 })),
-    ...(secondVerdict && { secondVerdict }),
   };
-}
-
-function problemVerdict([worst]: readonly Problem[]): Verdict | undefined {
-  return worst && { level: worst.level, sentence: worst.sentence, detail: '' };
 }
 
 /** Returns whether etcd works, for a cluster that has problems only with its security or its versions. */
 function workingVerdict({ health, wording, outdated }: ClusterKnowledge): Verdict | undefined {
-  if (health?.kind !== 'examined' || outdated) {
+  if (health?.kind !== 'examined' || outdated === 'disconnected') {
     return undefined;
   }
-  const own = healthHeadlines(health, checkViews(health, wording)).get('operation');
+  const own = describeArea('operation', health, checkViews(health, wording));
   // As in `calmVerdict`, "works" does not claim that the members hold the same data.
   const isSeen = health.report.notChecked.every(id => id === 'hashKv' || areaOfCheck(id) === 'security');
-  return own && goodIfSeen(isSeen, { sentence: l10n.t('The cluster works'), detail: own.detail }, own);
+  return goodIfSeen(isSeen, { sentence: l10n.t('The cluster works'), detail: own.detail }, own);
 }
 
 /** Returns the problems: what threatens the service first, then by severity. */
 function problemsOf(findings: readonly CheckFinding[], tiles: readonly JudgedTile[]): readonly Problem[] {
   const ids = findings.map(({ check }) => check);
-  const found = findings.map(({ check, level, title, action, nextActions = [] }): Problem => {
+  const found = findings.map(({ check, level, title, action, nextActions = [], alert, readAt }): Problem => {
     const audit: ReportAction | false = check === 'secretsEncryption' && {
       id: 'auditEncryption',
       label: l10n.t('Audit Encryption…'),
@@ -364,18 +313,24 @@ function problemsOf(findings: readonly CheckFinding[], tiles: readonly JudgedTil
       level: level === 'bad' ? level : 'warning',
       sentence: withoutPeriod(title),
       area: areaOfCheck(check),
+      check,
+      alert,
+      readAt: check === 'secretsEncryption' ? tiles.find(tile => tile.checks?.includes(check))?.readAt : readAt,
       actions: [action, ...nextActions, audit, { id: 'showHealth', label: l10n.t('Show Details') } as const].flatMap(
         each => each || [],
       ),
     };
   });
-  // The members are read more often than the health check runs, so their tiles can know of a problem first.
-  const ofTiles = tiles.flatMap(({ level, problem, actions, checks = [], isThreat, isDimmed }) => {
+  // Without a health check, only the tiles know of a problem.
+  const ofTiles = tiles.flatMap(({ level, problem, actions, checks = [], isThreat, isDimmed, readAt }): Problem[] => {
     const isFound = found.some((each, index) => each.level === level && checks.some(id => id === ids[index]));
     // Below an outage, the advice of an earlier check would read as its remedy.
-    return problem && !isFound && (isThreat || !isDimmed) && (level === 'bad' || level === 'warning')
-      ? [{ level, sentence: problem, actions: actions.slice(0, 1), isThreat, area: areaOfCheck(checks[0] ?? 'quorum') }]
-      : [];
+    if (!problem || isFound || (isDimmed && !isThreat) || (level !== 'bad' && level !== 'warning')) {
+      return [];
+    }
+    const [check] = checks;
+    const area = areaOfCheck(check ?? 'quorum');
+    return [{ level, sentence: problem, actions: actions.slice(0, 1), isThreat, area, check, readAt }];
   });
   // The health check lists threats to the service first, regardless of their severity. This counts them.
   const threats = Math.max(
@@ -412,7 +367,7 @@ function keyCount(health: HealthOutcome | undefined): readonly string[] {
 }
 
 /** Returns the section with the writes of this window. Those of other clients are in History. */
-function changeSections({ changes, now }: ClusterKnowledge): readonly ReportSection<OverviewButton>[] {
+function changeSections({ changes = [], now }: OverviewKnowledge): readonly ReportSection<OverviewButton>[] {
   const own = changes.map(
     ({ sentence, at, firstKey, id }): ReportLine<OverviewButton> => ({
       text: sentence,

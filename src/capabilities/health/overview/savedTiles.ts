@@ -2,15 +2,16 @@
 
 import * as l10n from '@vscode/l10n';
 import { isProblemStatus } from '#core/health/gradeStatus';
-import type { KubernetesFacts } from '#core/health/healthFacts';
 import { ageText, durationText, numberTexts } from '#report/messageText';
 import type { ReportAction, ReportTile } from '#report/reportView';
 import { withoutPeriod } from '#report/sentences';
 import type { Level } from '#report/verdict';
 import { levelRanks } from '#report/verdictLevels';
-import { countText } from '../../encryption/audit/atRestState';
+import { describeOtherProblems } from '../../encryption/audit/currentAudit';
+import type { SecretsReading } from '../../encryption/shared/secretsReading';
 import { concernVerdict } from '../checks/concernVerdict';
-import { type HealthOutcome, keysReadAt } from '../checks/healthOutcome';
+import { type HealthOutcome, takenAtOf } from '../checks/healthOutcome';
+import { secretsText } from '../checks/texts/kubernetesTexts';
 import type { ResultsOfCluster, SavedCheck } from '../shared/savedResults';
 import { emptyTile, type JudgedTile } from './liveTiles';
 
@@ -35,7 +36,7 @@ export function backupTile(
   ];
   const tile = { title: l10n.t('Backups'), actions, checks: ['backups'] } as const;
   const found = health?.kind === 'examined' ? health.facts.backups : undefined;
-  const foundAt = health && found && found.status !== 'unknown' ? keysReadAt(health) : 0;
+  const foundAt = health && found && found.status !== 'unknown' ? takenAtOf(health) : 0;
   const isSameFile =
     found?.status === 'ok' && found.newest?.isExamined === false && found.newest.name === backupCheck?.summary;
   if (backupCheck && (isSameFile || backupCheck.at > Math.max(foundAt, now - day))) {
@@ -79,70 +80,38 @@ function rateOwnBackup(problem: string | undefined, age: number): Level {
   return age > day ? 'information' : 'good';
 }
 
-/**
- * Shows the audit, unless a later health check has found plaintext in its sample. A clean sample proves less than an
- * audit.
- */
-export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | undefined, now: number): JudgedTile {
-  const { encryption } = kept;
+/** Shows the Secrets in plaintext, if there are any. Otherwise, it shows the audit, which proves more than a label. */
+export function encryptionTile(
+  { encryption: audit }: ResultsOfCluster,
+  secrets: SecretsReading | undefined,
+  now: number,
+): JudgedTile {
   const actions: readonly ReportAction[] = [{ id: 'auditEncryption', label: l10n.t('Audit…') }];
   const tile = { title: l10n.t('Encryption'), actions, checks: ['secretsEncryption'] } as const;
-  const facts = health?.kind === 'examined' ? health.facts : undefined;
-  const { count = 0, sampled = 0, plaintext = 0 } = facts?.kubernetes?.value?.secrets ?? {};
-  const lag = (facts?.keysReadAt ?? facts?.takenAt ?? 0) - (encryption?.at ?? 0);
-  // The check that follows each audit usually knows nothing new.
-  const isRecounted = sampled === count && lag > 60_000;
-  const isAuditBetter = encryption && (plaintext === 0 || (encryption.level === 'bad' && !isRecounted) || lag < 0);
-  const earlier =
-    health?.kind === 'examined' ? health.report.checks.find(check => check.id === 'secretsEncryption') : undefined;
-  if (earlier?.measured && earlier.foundAt !== undefined && earlier.foundAt > (encryption?.at ?? 0)) {
-    return { ...tile, ...countedSecrets(earlier.measured), age: ageText(earlier.foundAt, now) };
+  if (!secrets || (secrets.plaintext === 0 && audit && !audit.isOutdated)) {
+    return savedTile(tile, audit?.isOutdated ? undefined : audit, now);
   }
-  if (!facts || sampled === 0 || isAuditBetter) {
-    const saved = savedTile(tile, encryption, now);
-    // The sentence about plaintext only repeats the figure.
-    return encryption?.summary && saved.level === 'bad' && (plaintext > 0 || sampled === 0)
-      ? { ...saved, detail: '' }
-      : saved;
+  const { count, sampled, plaintext, isLive, at } = secrets;
+  const read = { ...tile, age: isLive ? l10n.t('live') : ageText(at, now), readAt: isLive ? now : at };
+  const sentence = secretsText({ ...secrets, hasEncrypted: plaintext < sampled });
+  if (plaintext > 0) {
+    const counts = numberTexts({ plaintext });
+    const figure =
+      sampled < count
+        ? l10n.t('At least {plaintext} in plaintext', counts)
+        : l10n.t('{plaintext} in plaintext', counts);
+    return { ...read, level: 'bad', figure, detail: sentence, problem: sentence };
   }
-  return {
-    ...tile,
-    ...countedSecrets({ count, sampled, plaintext }),
-    age: ageText(facts.keysReadAt ?? facts.takenAt, now),
-  };
-}
-
-/** It has no `problem`, because the health check already reports plaintext. */
-function countedSecrets({
-  count,
-  sampled,
-  plaintext,
-}: KubernetesFacts['secrets']): Pick<JudgedTile, 'level' | 'figure' | 'detail'> {
-  const counts = numberTexts({ count, sampled, plaintext });
-  const detail = l10n.t('{sampled} of {count} Secrets were checked', counts);
-  if (plaintext === 0) {
-    return { level: 'information', figure: l10n.t('No plaintext found'), detail };
+  if (audit?.otherProblems !== undefined) {
+    return savedTile(
+      tile,
+      { level: audit.level, sentence: describeOtherProblems(audit.otherProblems), at: audit.at },
+      now,
+    );
   }
-  const figure =
-    sampled < count ? l10n.t('At least {plaintext} in plaintext', counts) : l10n.t('{plaintext} in plaintext', counts);
-  return { level: 'bad', figure, detail: '' };
-}
-
-/**
- * Returns the result that replaces a saved audit if a later health check has read all Secrets, and found a different
- * number in plaintext.
- */
-export function recountedAudit({ encryption }: ResultsOfCluster, health: HealthOutcome): SavedCheck | undefined {
-  const secrets = health.kind === 'examined' ? health.facts.kubernetes?.value?.secrets : undefined;
-  const at = keysReadAt(health);
-  if (!encryption || at <= encryption.at || !secrets?.plaintext || secrets.sampled !== secrets.count) {
-    return undefined;
-  }
-  const { plaintext } = secrets;
-  const summary = l10n.t('{objects} in plaintext', { objects: countText(plaintext, 'secrets') });
-  return plaintext === (encryption.plaintextSecrets ?? plaintext)
-    ? undefined
-    : { level: 'bad', sentence: summary, summary, plaintextSecrets: plaintext, at };
+  return sampled === 0 && count > 0
+    ? emptyTile(tile)
+    : { ...read, level: 'information', figure: l10n.t('No plaintext found'), detail: sentence };
 }
 
 export function upgradesTile(
@@ -179,7 +148,7 @@ export function leftoversTile(
 ): JudgedTile {
   const actions: readonly ReportAction[] = [{ id: 'findLeftovers', label: l10n.t('Find Leftovers') }];
   const tile = { title: l10n.t('Leftovers'), actions, checks: ['undecodableObjects', 'stuckDeletions'] } as const;
-  const report = health?.kind === 'examined' && keysReadAt(health) > (leftovers?.at ?? 0) ? health.report : undefined;
+  const report = health?.kind === 'examined' && takenAtOf(health) > (leftovers?.at ?? 0) ? health.report : undefined;
   const concern = report?.checks.find(
     ({ id, status }) => tile.checks.some(each => each === id) && isProblemStatus(status),
   );
@@ -213,6 +182,7 @@ function savedTile(
     ...tile,
     level,
     age,
+    readAt: at,
     figure: figure ?? (needsAttention ? l10n.t('Needs attention') : l10n.t('Checked')),
     detail: figure === sentence ? '' : sentence,
     ...(needsAttention && { problem: `${withoutPeriod(sentence)} (${tile.title}, ${age})` }),

@@ -1,5 +1,6 @@
-import { count, list, oneOf, optional, record, type ShapeType, text } from '#core/base/shape';
+import { count, flag, list, oneOf, optional, record, type ShapeType, text } from '#core/base/shape';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { AuditFigure } from '../../encryption/audit/auditView';
 
 const subjects = ['backup', 'backupCheck', 'encryption', 'etcdUpgrade', 'kubernetesUpgrade', 'leftovers'] as const;
 export type SavedSubject = (typeof subjects)[number];
@@ -8,6 +9,17 @@ export type SavedSubject = (typeof subjects)[number];
 const maxKept = 500;
 /** The maximum length of a saved text, in characters. */
 const maxText = 500;
+
+/** Clusters have about a hundred resources. */
+const maxFigures = 500;
+
+function digits(value: unknown): value is string {
+  return typeof value === 'string' && /^\d{1,19}$/.test(value);
+}
+
+function isFigure(value: unknown): value is AuditFigure {
+  return Array.isArray(value) && typeof value[0] === 'string' && typeof value[1] === 'string' && count(value[2]);
+}
 
 /** Validates the saved results, which can come from an earlier version of the extension. */
 const storedResults = list(
@@ -18,7 +30,14 @@ const storedResults = list(
     sentence: text(maxText),
     /** The sentence in a few words. */
     summary: optional(text(maxText)),
+    /** Only for an audit: see `SavedVerdict`. */
+    revision: optional(digits),
     plaintextSecrets: optional(count),
+    otherProblems: optional(text(maxText)),
+    figures: optional(list(isFigure, maxFigures)),
+    configurationDigest: optional(text(maxText)),
+    /** True if a newer reading has shown that it no longer applies. */
+    isOutdated: optional(flag),
     /** Milliseconds since 1970. */
     at: count,
   }),
@@ -42,14 +61,21 @@ export function resultsOf(stored: unknown, place: Place): ResultsOfCluster {
 
 /** Returns the saved results with a new one, which replaces the earlier result of its connection and subject. */
 export function withResult(stored: unknown, place: Place, subject: SavedSubject, result: SavedCheck): unknown {
-  const { level, sentence, summary, plaintextSecrets, at } = result;
+  const { level, sentence, summary, at, revision, plaintextSecrets, configurationDigest, isOutdated } = result;
   const connection = storageNameOf(place);
   const others = storedResults(stored)
     ? stored.filter(other => other.connection !== connection || other.subject !== subject)
     : [];
   const texts = { sentence: sentence.slice(0, maxText), ...(summary && { summary: summary.slice(0, maxText) }) };
-  const counts = plaintextSecrets !== undefined && { plaintextSecrets };
-  return [{ connection, subject, level, at, ...texts, ...counts }, ...others].slice(0, maxKept);
+  const ofAudit = {
+    revision,
+    plaintextSecrets,
+    otherProblems: result.otherProblems?.slice(0, maxText),
+    figures: result.figures?.slice(0, maxFigures),
+    configurationDigest,
+    isOutdated,
+  };
+  return [{ connection, subject, level, at, ...texts, ...ofAudit }, ...others].slice(0, maxKept);
 }
 
 export function storageNameOf({ id, endpoints }: Place): string {

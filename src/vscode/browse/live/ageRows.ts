@@ -15,8 +15,8 @@ export function keyDescription({ details }: KeyNode): string | undefined {
   return details && detailTexts(details, Date.now()).join(' · ');
 }
 
-/** Updates what changes with time alone: ages, marks and deleted rows. That also happens in a file and in an outage. */
-export function ageRows(model: Pick<KeyspaceModel, 'show' | 'showRows'>, level: LoadedLevel): void {
+/** Folds and removes the rows of deleted keys that are old enough. Returns true if the level must be drawn again. */
+export function tidyDeletedRows(level: LoadedLevel): boolean {
   const now = Date.now();
   const isDeletedFor = ({ deletedAt }: LevelNode, time: number) => deletedAt !== undefined && now - deletedAt >= time;
   const rows = level.rows.filter(row => !isDeletedFor(row, deletedRowTime));
@@ -27,14 +27,19 @@ export function ageRows(model: Pick<KeyspaceModel, 'show' | 'showRows'>, level: 
   for (const row of folded) {
     row.isFolded = true;
   }
-  const unmarked = keyRows.filter(({ mark }) => mark && now - mark.at >= markTime);
+  const hasRemoved = rows.length < level.rows.length;
+  if (hasRemoved) {
+    level.rows = rows;
+  }
+  return hasRemoved || folded.length > 0;
+}
+
+/** Updates the ages and the marks of rows, which change with time alone, also in a file and in an outage. */
+export function ageRows(model: Pick<KeyspaceModel, 'showRows'>, { rows }: LoadedLevel): void {
+  const keyRows = rows.filter(row => row.kind === 'key');
+  const unmarked = keyRows.filter(({ mark }) => mark && Date.now() - mark.at >= markTime);
   for (const row of unmarked) {
     row.mark = undefined;
-  }
-  if (rows.length < level.rows.length || folded.length > 0) {
-    level.rows = rows;
-    model.show(level.parent);
-    return;
   }
   const older = keyRows.filter(row => row.description && row.description !== keyDescription(row));
   const withOldProblems = rows.filter(row => row.kind === 'prefix' && row.problems?.readAt !== undefined);

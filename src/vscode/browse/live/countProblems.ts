@@ -1,9 +1,9 @@
 /** Carries unhealthy objects and Secrets in plaintext up to the rows above them. It reads nothing for that. */
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '#core/base/collections';
-import { describeRegistryKey } from '#core/kubernetes/registryPath';
-import type { PlaintextFindings } from '../../shared/atRest/plaintextSecrets';
-import { hasPage } from '../adjacentPages';
+import { countPlaintextBelow, type SecretsReading } from '#capabilities/encryption/shared/secretsReading';
+import { bytesFromText } from '#core/base/bytes';
+import { groupBy, sumOf } from '#core/base/collections';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
 import type { ConnectionTree } from '../connectionTree';
 import { exists, type GroupNode, type KeyNode, type LevelNode, type PrefixNode, type Problems } from '../treeNode';
 
@@ -11,11 +11,11 @@ const none: Problems = { unhealthy: 0, plaintext: 0, readAt: undefined };
 
 /**
  * Sets the problems of all loaded directories and namespaces. Returns the rows whose problems have changed.
- * @param audit Stands in for the Secrets that the tree has not read, or has read earlier.
+ * @param secrets Stands in for the Secrets that the tree has not read, or has read earlier.
  */
 export function countProblems(
   tree: ConnectionTree,
-  audit: PlaintextFindings | undefined,
+  secrets: SecretsReading | undefined,
 ): readonly (PrefixNode | GroupNode)[] {
   const changed: (PrefixNode | GroupNode)[] = [];
   const assign = (row: PrefixNode | GroupNode, found: Problems) => {
@@ -34,20 +34,11 @@ export function countProblems(
   };
   const countDirectory = (directory: PrefixNode): Problems => {
     const level = tree.loadedLevel(directory);
-    const audited = findAudited(tree, directory, audit);
     if (level?.readAt === undefined) {
-      return audited ?? none;
+      return withSecrets(none, secrets, [directory.prefix]);
     }
     const sum = addUp(level.rows.map(countRow));
-    const read = { ...sum, readAt: earlier(sum.readAt, level.seenAt) };
-    const isUnread = (row: LevelNode) =>
-      row.kind === 'key' ? exists(row) && row.details === undefined : audit?.byNamespace === undefined;
-    const isPartial = hasPage(level, 'previous') || hasPage(level, 'next') || level.rows.some(isUnread);
-    const isAuditNewer = level.seenAt !== undefined && level.seenAt < (audit?.at ?? 0);
-    if (audited && (isAuditNewer || (isPartial && audited.plaintext > read.plaintext))) {
-      return audited;
-    }
-    return read;
+    return withSecrets({ ...sum, readAt: earlier(sum.readAt, level.seenAt) }, secrets, [directory.prefix]);
   };
 
   const { layout } = tree;
@@ -56,8 +47,11 @@ export function countProblems(
   const byGroup = groupBy(counted, ({ row }) => layout?.groupOf(row));
   for (const group of layout?.topRows()?.filter(row => row.kind === 'group') ?? []) {
     const members = byGroup.get(group);
-    const plaintext = group.scope?.kind === 'namespace' ? (audit?.byNamespace?.get(group.scope.name) ?? 0) : 0;
-    assign(group, members ? addUp(members.map(({ problems }) => problems)) : { ...none, plaintext, readAt: audit?.at });
+    const sum = addUp(members?.map(({ problems }) => problems) ?? []);
+    const { kind, name } = group.scope ?? {};
+    const registries = [...new Set([...registryPrefixes, ...(tree.reader.etcdPrefixes ?? [])])];
+    const prefixes = registries.map(registry => bytesFromText(`${registry}/secrets/${name}/`));
+    assign(group, kind === 'namespace' ? withSecrets(sum, secrets, prefixes) : sum);
   }
   return changed;
 }
@@ -67,21 +61,18 @@ function judgeKey({ details }: KeyNode): Problems {
   return { unhealthy: Number(isUnhealthy), plaintext: Number(details?.isPlaintextSecret === true), readAt: undefined };
 }
 
-/** Returns what the audit has found in a directory of Secrets; undefined if it says nothing about that one. */
-function findAudited(
-  { reader }: ConnectionTree,
-  { prefix }: PrefixNode,
-  audit: PlaintextFindings | undefined,
-): Problems | undefined {
-  const described = audit && describeRegistryKey(prefix, reader.etcdPrefixes);
-  if (described?.what !== 'secret' || described.name !== undefined) {
-    return undefined;
+/** Replaces the Secrets that the tree has counted below some prefixes with those that are known for the whole cluster. */
+function withSecrets(read: Problems, secrets: SecretsReading | undefined, prefixes: readonly Uint8Array[]): Problems {
+  if (!secrets?.plaintextKeys) {
+    return read;
   }
-  const { namespace } = described;
-  if (namespace === undefined) {
-    return { ...none, plaintext: audit?.count ?? 0, readAt: audit?.at };
+  const plaintext = sumOf(prefixes, prefix => countPlaintextBelow(secrets, prefix) ?? 0);
+  const isTreeNewer = !secrets.isLive && (read.readAt ?? Date.now()) > secrets.at;
+  if (read.plaintext > plaintext && (isTreeNewer || secrets.sampled < secrets.count)) {
+    return read;
   }
-  return audit?.byNamespace && { ...none, plaintext: audit.byNamespace.get(namespace) ?? 0, readAt: audit.at };
+  const ofSecrets = plaintext > 0 && !secrets.isLive ? secrets.at : undefined;
+  return { ...read, plaintext, readAt: earlier(read.unhealthy > 0 ? read.readAt : undefined, ofSecrets) };
 }
 
 function addUp(all: readonly Problems[]): Problems {

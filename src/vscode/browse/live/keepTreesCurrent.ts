@@ -1,6 +1,8 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { getOrCreate } from '#core/base/collections';
 import { type Disposable, DisposableStore, toDisposable } from '#core/base/disposable';
 import type { Event } from '#core/base/emitter';
+import type { FactStore } from '../../shared/facts/factStore';
 import type { Services } from '../../shared/services';
 import type { ConnectionTree } from '../connectionTree';
 import type { KeyspaceModel } from '../keyspaceModel';
@@ -14,16 +16,21 @@ export interface ShownTrees extends Pick<LiveTreeOptions, 'showsChildren' | 'sho
   readonly onDidChangeShown: Event<void>;
 }
 
-export type TreeServices = Pick<Services, 'connections' | 'keyChanges' | 'plaintextSecrets'> & {
+export type TreeServices = Pick<Services, 'connections' | 'keyChanges'> & {
+  readonly facts: () => Promise<Pick<FactStore, 'secrets' | 'onDidChange'>>;
   readonly atRest?: LiveTreeOptions['atRest'];
   readonly log: Pick<Services['log'], 'error'>;
 };
 
+/** Milliseconds that the first rows get, before loading the code of the facts blocks the extension host. */
+const firstRowsTime = 500;
+
 /** Gives each loaded tree a `LiveTree`, and calls it when there is work. */
 export function keepTreesCurrent(view: ShownTrees, services: TreeServices): Disposable {
-  const { connections, keyChanges, plaintextSecrets, atRest, log } = services;
+  const { connections, keyChanges, atRest, log } = services;
   const { model } = view;
   const liveTrees = new WeakMap<ConnectionTree, LiveTree>();
+  let facts: Pick<FactStore, 'secrets'> | undefined;
   const create = (tree: ConnectionTree) => {
     const { connectionId } = tree.root;
     const isCurrent = tree.revision === undefined;
@@ -33,8 +40,7 @@ export function keepTreesCurrent(view: ShownTrees, services: TreeServices): Disp
       showsChildren: row => view.showsChildren(row),
       showsRowDetails: () => view.showsRowDetails(),
       isCutOff: () => connections.find(connectionId)?.condition?.outage !== undefined,
-      // The audit is about the current revision.
-      plaintextFindings: () => (isCurrent ? plaintextSecrets.get(connectionId) : undefined),
+      readSecrets: () => (isCurrent ? facts?.secrets(connectionId) : undefined),
       logProblem: error => log.error('Keeping the tree current', error),
     });
   };
@@ -54,9 +60,15 @@ export function keepTreesCurrent(view: ShownTrees, services: TreeServices): Disp
     toDisposable(() => clearInterval(timer)),
     view.onDidChangeShown(() => pollAll(pollInterval)),
     model.onDidList(connectionId => find(connectionId)?.update()),
-    plaintextSecrets.onDidChange(connectionId => find(connectionId)?.update()),
     keyChanges.event(({ connectionId }) => find(connectionId)?.pollKeys()),
   );
+  const followFacts = async () => {
+    await sleep(firstRowsTime);
+    const store = await services.facts();
+    facts = store;
+    disposables.add(store.onDidChange(connectionId => find(connectionId)?.summarize()));
+  };
+  followFacts().catch(error => log.error('Loading the facts of the clusters', error));
   pollAll(pollInterval);
   return disposables;
 }

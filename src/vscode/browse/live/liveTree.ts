@@ -4,16 +4,16 @@
  * level that nobody can see.
  */
 import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
+import type { SecretsReading } from '#capabilities/encryption/shared/secretsReading';
 import type { Disposable } from '#core/base/disposable';
 import { isEtcdscopeError, isOutage } from '#core/base/errors';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { RowsFreshness } from '#core/etcd/liveRows';
-import type { PlaintextFindings } from '../../shared/atRest/plaintextSecrets';
 import { hasPage } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';
 import type { KeyspaceModel } from '../keyspaceModel';
 import { exists, type KeyNode, type LoadedLevel, type ParentNode, type PrefixNode, type TreeNode } from '../treeNode';
-import { ageRows } from './ageRows';
+import { ageRows, tidyDeletedRows } from './ageRows';
 import { countProblems } from './countProblems';
 import { LevelPoller } from './levelPoller';
 import type { LiveLevel } from './liveLevel';
@@ -28,21 +28,31 @@ export interface LiveTreeOptions {
   showsRowDetails(): boolean;
   /** Returns true while the cluster is known not to answer. */
   isCutOff(): boolean;
-  /** Returns what the last audit has found. */
-  plaintextFindings(): PlaintextFindings | undefined;
+  /** Returns what is known about all Secrets. */
+  readSecrets(): SecretsReading | undefined;
   logProblem(error: unknown): void;
 }
 
 /** Each watch is a stream, and proxies permit as few as 100 for a connection. */
 const maxWatchesOfTree = 32;
 const maxWatchesOfLevel = 8;
-/**
- * Milliseconds between two updates of a level, for each of its rows: VS Code sends all of them to its window if one is
- * added.
- */
-const drawingTimePerRow = 2;
+/** Milliseconds between two updates of a level. */
 const minDrawingPause = 200;
-const maxDrawingPause = 4000;
+
+/**
+ * Returns the milliseconds to wait after all rows of a level were drawn, which VS Code needs to add a single one. Up to
+ * 500 rows, a change still shows within two seconds.
+ */
+function pauseAfterDrawing(rows: number): number {
+  return Math.min(4000, Math.max(minDrawingPause, Math.min(rows * 8, 1100), rows * 2));
+}
+
+/**
+ * Milliseconds, for each row of a level, for which deleted rows wait for a different reason to draw it. Folding and
+ * removing them would otherwise draw all rows twice more for each deleted key.
+ */
+const tidyingDelayPerRow = 200;
+
 /** Milliseconds after which a directory shows that its keys, or its counts, are old. */
 const maxKeyAge = 10_000;
 const maxCountAge = 30_000;
@@ -52,6 +62,8 @@ export class LiveTree implements Disposable {
   /** The levels that can be seen, each after the one above it. */
   private shown: readonly LoadedLevel[] = [];
   private readonly timers = new Map<LoadedLevel, NodeJS.Timeout>();
+  /** When each level may be updated again, and when all its rows were last drawn, as `performance.now` counts. */
+  private readonly dueAt = new WeakMap<LoadedLevel, number>();
   private readonly drawnAt = new WeakMap<LoadedLevel, number>();
   private readonly loggedProblems = new Set<unknown>();
   private readonly poller: LevelPoller | undefined;
@@ -102,6 +114,11 @@ export class LiveTree implements Disposable {
     }
     // Rows that leave and rows that arrive are then drawn together.
     for (const level of this.shown) {
+      const sinceDrawn = performance.now() - (this.drawnAt.get(level) ?? Number.NEGATIVE_INFINITY);
+      if (sinceDrawn >= level.rows.length * tidyingDelayPerRow && tidyDeletedRows(level)) {
+        this.drawnAt.set(level, performance.now());
+        this.model.show(level.parent);
+      }
       ageRows(this.model, level);
     }
     this.summarize();
@@ -118,6 +135,10 @@ export class LiveTree implements Disposable {
     const stillShown = new Set(levels);
     for (const level of this.shown.filter(each => !stillShown.has(each))) {
       level.seenAt = this.findAge(level).readAt;
+      if (level.parent.kind === 'prefix') {
+        // From now on, the row shows only its count, which belongs to the level above.
+        level.parent.outdatedSince = undefined;
+      }
       this.liveLevels.get(level)?.pause();
       clearTimeout(this.timers.get(level));
       this.timers.delete(level);
@@ -177,8 +198,7 @@ export class LiveTree implements Disposable {
     if (this.timers.has(level) || !this.shown.includes(level)) {
       return;
     }
-    const pause = Math.min(maxDrawingPause, Math.max(minDrawingPause, level.rows.length * drawingTimePerRow));
-    const delay = (this.drawnAt.get(level) ?? Number.NEGATIVE_INFINITY) + pause - performance.now();
+    const delay = (this.dueAt.get(level) ?? 0) - performance.now();
     this.timers.set(
       level,
       setTimeout(() => this.draw(level), Math.max(0, delay)),
@@ -197,9 +217,15 @@ export class LiveTree implements Disposable {
       level.loading.then(again, again);
       return;
     }
+    const before = level.rows;
     const { rows, hasOtherKeys } = live.updateRows();
-    if (rows.length > 0 || hasOtherKeys) {
+    // A deleted key keeps its row, so only a new one changes the list.
+    if (level.rows !== before) {
+      tidyDeletedRows(level);
       this.drawnAt.set(level, performance.now());
+      this.dueAt.set(level, performance.now() + pauseAfterDrawing(level.rows.length));
+    } else if (rows.length > 0 || hasOtherKeys) {
+      this.dueAt.set(level, performance.now() + minDrawingPause);
     }
     this.summarize();
     if (hasOtherKeys) {
@@ -225,7 +251,7 @@ export class LiveTree implements Disposable {
   }
 
   /** Updates what directories say about the rows below them: their number, their age and their problems. */
-  private summarize(): void {
+  summarize(): void {
     const directories: PrefixNode[] = [];
     for (const level of this.shown.toReversed()) {
       const { parent, rows } = level;
@@ -238,7 +264,7 @@ export class LiveTree implements Disposable {
         directories.push(parent);
       }
     }
-    const changed = countProblems(this.tree, this.options.plaintextFindings());
+    const changed = countProblems(this.tree, this.options.readSecrets());
     this.model.showRows([...new Set([...directories, ...changed])]);
   }
 

@@ -5,40 +5,40 @@ import {
   type AuditButton,
   type AuditRequest,
   auditDocument,
-  figuresOf,
   planAudit,
+  readingOfAudit,
   type SavedVerdict,
+  summarizeAudit,
+  withCurrentSecrets,
 } from '#capabilities/encryption/index';
 import { isRecord } from '#core/base/collections';
 import type { Disposable } from '#core/base/disposable';
 import { commands } from '#manifest/commands';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
-import type { Level } from '#report/verdict';
-import type { ClusterStatus, ClusterVerdict } from '../../shared/connections/clusterStatus';
+import type { ReportView } from '#report/reportView';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showFileDialog } from '../../shared/dialogs/fileDialog';
 import { saveReport } from '../../shared/dialogs/saveReport';
-import { ReportTabs } from '../../shared/panels/reportTabs';
+import type { FactStore } from '../../shared/facts/factStore';
+import { type ReportTab, ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { createConfiguration } from '../keyRollout/createConfiguration';
 import { chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
 import { auditOf, savedAudit } from './savedAudit';
 import { type AuditAnswer, auditedSource, TabAudit } from './tabAudit';
-import type { VerdictMemory } from './verdictMemory';
 
 /** The audits of this window, one tab per connection. */
 export class Audits implements Disposable {
   readonly tabs: ReportTabs<TabAudit, AuditButton>;
+  private readonly following: Disposable;
 
   constructor(
     private readonly services: Services,
-    private readonly status: ClusterStatus,
-    private readonly verdicts: VerdictMemory,
+    private readonly facts: FactStore,
   ) {
     this.tabs = new ReportTabs<TabAudit, AuditButton>(services, 'encryptionAudit', {
       icon: 'shield',
-      view: ({ name, content }) => content.view(name),
+      view: tab => this.view(tab),
       rows: (query, { rows }) => rows.page(query),
       act: (button, { content }, _change, row) => this.act(button, content, row),
       keep: ({ request }) => savedAudit(request),
@@ -48,6 +48,7 @@ export class Audits implements Disposable {
       },
       closed: ({ content }) => content.stop(),
     });
+    this.following = facts.onDidChange(id => this.tabs.update(id));
   }
 
   /**
@@ -68,19 +69,18 @@ export class Audits implements Disposable {
     );
   }
 
-  /** Shows the result of an earlier window in the status bar. */
-  showSaved(connection: ConnectionConfiguration): void {
-    const kept = this.verdicts.get(connection);
-    if (kept && !this.status.has(connection.id, auditSubject())) {
-      this.status.set(connection.id, auditStatus(connection.id, kept));
-      if (kept.plaintextSecrets !== undefined) {
-        this.services.plaintextSecrets.set(connection.id, { count: kept.plaintextSecrets, at: kept.at });
-      }
-    }
+  dispose(): void {
+    this.following.dispose();
+    this.tabs.dispose();
   }
 
-  dispose(): void {
-    this.tabs.dispose();
+  private view({ connectionId, name, content: audit }: ReportTab<TabAudit>): ReportView<AuditButton> {
+    const { answer } = audit;
+    const view = audit.view(name);
+    const secrets = this.facts.secrets(connectionId);
+    const restored = audit.isRestored ? this.lastVerdict(connectionId) : undefined;
+    const saved = answer ? summarizeAudit(answer.result, answer.report.verdict) : restored;
+    return saved && secrets ? withCurrentSecrets(view, saved, secrets, answer?.result) : view;
   }
 
   /**
@@ -99,10 +99,10 @@ export class Audits implements Disposable {
       if (tabs.contentOf(id) !== audit) {
         return;
       }
-      tabs.update(id);
       if (audit.answer) {
-        this.judged(id, audit.answer);
+        this.keep(id, audit.answer);
       }
+      tabs.update(id);
     };
     tabs.contentOf(id)?.stop();
     void audit.run(services, update).then(update);
@@ -143,37 +143,21 @@ export class Audits implements Disposable {
 
   private lastVerdict(connectionId: string): SavedVerdict | undefined {
     const configuration = this.services.connections.find(connectionId)?.configuration;
-    return configuration && this.verdicts.get(configuration);
+    return configuration && this.facts.kept(configuration).encryption;
   }
 
-  private judged(connectionId: string, answer: AuditAnswer): void {
-    const { report, record, view, plaintextSecrets: found, plaintextByNamespace } = answer.result;
-    // Only the verdict of the answer knows the gaps of the source.
-    const { level, sentence } = answer.report.verdict;
-    const { plaintextSecrets } = this.services;
-    // An audit of other resources does not change what is known about the Secrets.
-    const kept = {
-      level,
-      sentence,
-      summary: view.verdict.summary,
-      at: Date.now(),
-      figures: figuresOf(report),
-      configurationDigest: record.configuration?.digest,
-      plaintextSecrets: found ?? plaintextSecrets.get(connectionId)?.count,
-    };
-    if (found !== undefined) {
-      plaintextSecrets.set(connectionId, { count: found, byNamespace: plaintextByNamespace, at: kept.at });
-    }
-    this.status.set(connectionId, auditStatus(connectionId, kept));
+  private keep(connectionId: string, { result, report }: AuditAnswer): void {
     const configuration = this.services.connections.find(connectionId)?.configuration;
-    if (configuration) {
-      // A good result for other resources says nothing about the Secrets.
-      if (found !== undefined || level !== 'good') {
-        this.status.keep(configuration, 'encryption', kept, kept.at);
-      }
-      this.verdicts
-        .keep(configuration, kept)
-        .catch((error: unknown) => this.services.log.error('Keeping the verdict of an audit', error));
+    const saved = summarizeAudit(result, report.verdict);
+    const isProblem = saved.level === 'bad' || saved.level === 'warning';
+    const secrets = readingOfAudit(result);
+    // A good result for other resources says nothing about the Secrets.
+    const replacesLast = secrets !== undefined || this.lastVerdict(connectionId)?.plaintextSecrets === undefined;
+    if (configuration && (isProblem || replacesLast)) {
+      this.facts.keep(configuration, 'encryption', saved, saved.at);
+    }
+    if (secrets) {
+      this.facts.addSecrets(connectionId, secrets);
     }
   }
 }
@@ -195,30 +179,4 @@ async function withLog(request: AuditRequest): Promise<AuditRequest | undefined>
     canSelectFiles: false,
   });
   return folder && { ...request, logFolder: folder.fsPath };
-}
-
-const icons: Readonly<Record<Level, string>> = {
-  good: 'shield',
-  information: 'info',
-  warning: 'warning',
-  bad: 'warning',
-};
-
-/** The subject of audits in the status of a cluster. */
-const auditSubject = () => l10n.t('Encryption at rest');
-
-/** Returns the result of an audit for the status bar. */
-function auditStatus(connectionId: string, { level, sentence, summary, at }: SavedVerdict): ClusterVerdict {
-  return {
-    subject: auditSubject(),
-    summary,
-    problems: level === 'warning' || level === 'bad' ? [sentence] : [],
-    hasPlaintext: level === 'bad',
-    isOutage: false,
-    isCritical: level === 'bad',
-    isPartial: true,
-    icon: icons[level],
-    checkedAt: at,
-    command: { command: commands.showOverview, title: l10n.t('Open Overview'), arguments: [{ connectionId }] },
-  };
 }

@@ -1,14 +1,12 @@
-import { inOrderOfNames, memberKey } from '#capabilities/health/index';
+import { inOrderOfNames, memberKey } from '#capabilities/memberFacts';
 import type { Disposable } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 import { correctForBalancer } from '#core/health/behindBalancer';
 import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
+import { completeMember } from '#core/health/newerFacts';
 import { leaderOf, quorumOf, wasNotAsked } from '#core/health/quorum';
-import type { SampleHistory } from '#protocol/sampleHistory';
-import type { SampleView } from '#report/membersView';
 import { Poller } from '../../shared/connections/poller';
-import { ClusterMemory, GapMemory, type KnownMembers, MeasuresMemory } from './clusterMemory';
-import type { Sampler } from './memberSampler';
+import type { ReadingOptions } from '../../shared/facts/memberReadings';
 
 export interface ClusterWatchOptions {
   /**
@@ -17,10 +15,10 @@ export interface ClusterWatchOptions {
    */
   readonly collect: (sample: Sample) => Promise<ClusterFacts>;
   readonly intervalMilliseconds: () => number;
-  /** Returns the generation of the connection, see `Connection.generation`. */
-  readonly generation?: () => number | undefined;
-  /** Earlier data, to which this watch adds. By default, there is none. */
-  readonly memory?: ClusterMemory;
+  /** Returns the latest reading of any reader. */
+  readonly latest: () => ClusterFacts | undefined;
+  /** Adds a reading to the store, and returns the latest one. */
+  readonly add: (reading: ClusterFacts, options: ReadingOptions) => ClusterFacts;
 }
 
 export interface Sample {
@@ -35,35 +33,20 @@ export type WatchState =
   /** The last known facts, if any, are outdated. */
   | { readonly phase: 'failed'; readonly error: unknown };
 
-/**
- * The lines of the charts are interrupted if two samples are further apart than this number of intervals and of
- * milliseconds.
- */
-const maxIntervalsApart = 3;
-const minGap = 10_000;
-
 /** Milliseconds between two complete checks: /metrics is long, and the certificate rarely changes. */
 const fullCheckInterval = 5000;
 
-/** Checks a cluster repeatedly while it runs, and adds the results to its history. */
+/** Checks the members repeatedly while it runs, and shows each as soon as it has answered. */
 export class ClusterWatch implements Disposable {
-  readonly history: SampleHistory;
-  readonly known: KnownMembers;
-  private readonly sampler: Sampler;
   private readonly poller: Poller;
   private readonly changes = new Emitter<void>();
-  private readonly samples = new Emitter<SampleView>();
-  private readonly memory = new MeasuresMemory();
-  private readonly gaps = new GapMemory();
   private current: WatchState = { phase: 'connecting' };
   private fullCheckAt = Number.NEGATIVE_INFINITY;
 
   /** Fires when the state or a member has changed. */
   readonly onDidChange = this.changes.event;
-  readonly onDidSample = this.samples.event;
 
   constructor(private readonly options: ClusterWatchOptions) {
-    ({ history: this.history, sampler: this.sampler, known: this.known } = options.memory ?? new ClusterMemory());
     this.poller = new Poller({
       work: signal => this.look(signal),
       pauseAfter: elapsed => options.intervalMilliseconds() - elapsed,
@@ -76,10 +59,6 @@ export class ClusterWatch implements Disposable {
 
   get isRunning(): boolean {
     return this.poller.isRunning;
-  }
-
-  get leaderChanges(): number {
-    return this.sampler.leaderChanges;
   }
 
   start(): void {
@@ -99,7 +78,6 @@ export class ClusterWatch implements Disposable {
   dispose(): void {
     this.poller.dispose();
     this.changes.dispose();
-    this.samples.dispose();
   }
 
   private async look(signal: AbortSignal): Promise<void> {
@@ -108,13 +86,14 @@ export class ClusterWatch implements Disposable {
     try {
       const onMember = (member: MemberFacts) => {
         if (!signal.aborted) {
-          this.takeMember(this.memory.completed(member, isBrief));
+          this.takeMember(completeMember(member, this.options.latest()));
         }
       };
       const facts = await this.options.collect({ isBrief, signal, onMember });
       if (!signal.aborted) {
         this.fullCheckAt = isBrief ? this.fullCheckAt : started;
-        this.take({ ...facts, members: facts.members.map(member => this.memory.completed(member, isBrief)) });
+        const interval = this.options.intervalMilliseconds();
+        this.setState({ phase: 'live', facts: this.options.add(facts, { isCompared: true, interval }) });
       }
     } catch (error) {
       if (!signal.aborted) {
@@ -147,23 +126,6 @@ export class ClusterWatch implements Disposable {
         ...(leader !== undefined && { leader }),
       },
     });
-  }
-
-  private take(answered: ClusterFacts): void {
-    const facts = { ...this.gaps.completed(answered), members: inOrderOfNames(answered.members) };
-    this.known.learn(facts, this.options.generation?.());
-    this.setState({ phase: 'live', facts });
-    const { lastTime } = this.history;
-    const maxApart = Math.max(minGap, maxIntervalsApart * this.options.intervalMilliseconds());
-    if (lastTime !== undefined && facts.takenAt - lastTime > maxApart) {
-      this.addSample({ time: lastTime + 1, members: [] });
-    }
-    this.addSample(this.sampler.next(facts));
-  }
-
-  private addSample(sample: SampleView): void {
-    this.history.add(sample);
-    this.samples.fire(sample);
   }
 
   private setState(state: WatchState): void {

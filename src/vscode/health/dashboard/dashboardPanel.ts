@@ -26,11 +26,11 @@ import { resumeConnection } from '../../shared/connections/resumeConnection';
 import { showErrorMessage } from '../../shared/dialogs/dialogs';
 import { documentName } from '../../shared/dialogs/inertText';
 import { showPreview } from '../../shared/dialogs/showPreview';
+import type { FactStore } from '../../shared/facts/factStore';
 import { pageTitle } from '../../shared/panels/pageList';
 import { Panel } from '../../shared/panels/panel';
 import type { Services } from '../../shared/services';
 import { dashboardIntervalSeconds, healthThresholds } from '../../shared/settings';
-import type { ClusterMemory } from './clusterMemory';
 import { ClusterWatch, type Sample } from './clusterWatch';
 
 /**
@@ -58,7 +58,7 @@ export class DashboardPanel implements Disposable {
   constructor(
     private readonly services: Services,
     private readonly connectionId: string,
-    memory: ClusterMemory,
+    private readonly facts: Pick<FactStore, 'members' | 'addMembers'>,
     restoredTab?: vscode.WebviewPanel,
   ) {
     this.mayConnect = restoredTab === undefined;
@@ -66,8 +66,8 @@ export class DashboardPanel implements Disposable {
       new ClusterWatch({
         collect: sample => this.collect(sample),
         intervalMilliseconds: () => dashboardIntervalSeconds() * 1000,
-        generation: () => this.generation,
-        memory,
+        latest: () => facts.members(connectionId).latest,
+        add: (reading, options) => facts.addMembers(connectionId, reading, options),
       }),
     );
     this.panel = this.disposables.add(
@@ -99,7 +99,7 @@ export class DashboardPanel implements Disposable {
     this.panel.onDidDispose(() => this.dispose());
     this.panel.onDidChangeVisibility(isVisible => (isVisible ? this.watch.start() : this.watch.stop()));
     this.disposables.add(this.watch.onDidChange(() => this.planShow()));
-    this.disposables.add(this.watch.onDidSample(sample => this.planSample(sample)));
+    this.disposables.add(facts.members(connectionId).onDidSample(sample => this.planSample(sample)));
     this.disposables.add(services.connections.onDidChangeState(connection => this.onConnection(connection)));
     this.watch.start();
   }
@@ -126,10 +126,6 @@ export class DashboardPanel implements Disposable {
   private get connectionName(): string {
     const { connectionId } = this;
     return shortened(this.services.connections.find(connectionId)?.configuration.name ?? connectionId);
-  }
-
-  private get generation(): number | undefined {
-    return this.services.connections.find(this.connectionId)?.generation;
   }
 
   private async collect(sample: Sample): Promise<ClusterFacts> {
@@ -176,12 +172,15 @@ export class DashboardPanel implements Disposable {
     // The history that is sent below contains them.
     this.unsent = [];
     this.show();
-    this.panel.post('history', this.watch.history.view);
+    this.panel.post('history', this.facts.members(this.connectionId).history.view);
   }
 
   private planSample(sample: SampleView): void {
-    this.unsent.push(sample);
-    this.planShow();
+    // A hidden page asks for the whole history when it appears again.
+    if (this.panel.isVisible) {
+      this.unsent.push(sample);
+      this.planShow();
+    }
   }
 
   private planShow(): void {
@@ -209,7 +208,8 @@ export class DashboardPanel implements Disposable {
   }
 
   private clusterView(): ClusterView {
-    const { state, leaderChanges, known } = this.watch;
+    const { state } = this.watch;
+    const { leaderChanges, known, history, lastReached } = this.facts.members(this.connectionId);
     const context = {
       connections: this.services.connections,
       now: state.phase === 'live' ? state.facts.takenAt : Date.now(),
@@ -218,9 +218,9 @@ export class DashboardPanel implements Disposable {
     const options = {
       leaderChanges,
       intervalSeconds: dashboardIntervalSeconds(),
-      known: known.of(this.generation),
-      history: this.watch.history.view,
-      lastReached: known.lastReached(this.generation),
+      known,
+      history: history.view,
+      lastReached,
     };
     if (state.phase === 'live') {
       return clusterView(state.facts, options, context);

@@ -2,11 +2,10 @@ import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import { DisposableOwner } from '#core/base/disposable';
 import { record, text } from '#core/base/shape';
-import { placeOf } from '#report/connectionConfiguration';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
+import type { FactStore } from '../../shared/facts/factStore';
 import type { Services } from '../../shared/services';
 import { isConnectionTarget } from '../../shared/targets/keyTarget';
-import { ClusterMemory } from './clusterMemory';
 import { DashboardPanel } from './dashboardPanel';
 
 /** The state that a tab keeps for the next window. */
@@ -15,10 +14,11 @@ const keptDashboard = record({ connectionId: text(500) });
 /** The dashboards of this window, one tab per connection. */
 export class Dashboards extends DisposableOwner {
   private readonly panels = new Map<string, DashboardPanel>();
-  /** Kept after a tab is closed, so that its charts continue when it is opened again. */
-  private readonly memories = new Map<string, { readonly place: string; readonly memory: ClusterMemory }>();
 
-  constructor(private readonly services: Services) {
+  constructor(
+    private readonly services: Services,
+    private readonly facts: FactStore,
+  ) {
     super();
     this.disposables.add(services.connections.onDidChangeList(() => this.closeRemoved()));
   }
@@ -54,8 +54,7 @@ export class Dashboards extends DisposableOwner {
   }
 
   private open(connectionId: string, restoredTab?: vscode.WebviewPanel): void {
-    const memory = this.memoryOf(connectionId);
-    const panel = this.disposables.add(new DashboardPanel(this.services, connectionId, memory, restoredTab));
+    const panel = this.disposables.add(new DashboardPanel(this.services, connectionId, this.facts, restoredTab));
     this.panels.set(connectionId, panel);
     panel.onDidDispose(() => {
       this.panels.delete(connectionId);
@@ -63,28 +62,10 @@ export class Dashboards extends DisposableOwner {
     });
   }
 
-  /**
-   * Returns the data of a connection. It starts empty if the endpoints or hosts have changed, because they can belong
-   * to a different cluster.
-   */
-  private memoryOf(connectionId: string): ClusterMemory {
-    const connection = this.services.connections.find(connectionId);
-    const place = connection ? placeOf(connection.configuration) : '';
-    const kept = this.memories.get(connectionId);
-    if (kept?.place === place) {
-      return kept.memory;
-    }
-    const memory = new ClusterMemory();
-    this.memories.set(connectionId, { place, memory });
-    return memory;
-  }
-
   private closeRemoved(): void {
-    // Every panel has a memory.
-    for (const connectionId of this.memories.keys()) {
+    for (const [connectionId, panel] of this.panels) {
       if (!this.services.connections.find(connectionId)) {
-        this.panels.get(connectionId)?.dispose();
-        this.memories.delete(connectionId);
+        panel.dispose();
       }
     }
   }

@@ -12,6 +12,7 @@ import type { Connection, Connections } from '../../shared/connections/connectio
 import { askRevision } from '../../shared/dialogs/askRevision';
 import { pickConnection } from '../../shared/dialogs/chooseConnection';
 import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
+import type { Services } from '../../shared/services';
 import { delimiterOf } from '../../shared/settings';
 import { isConnectionTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { nameOf } from './openDifference';
@@ -20,10 +21,14 @@ import { nameOf } from './openDifference';
  * Asks for everything that a comparison needs beyond the row it was called on. Returns undefined if the user dismisses
  * a prompt.
  */
-export async function askComparison(connections: Connections, target: unknown): Promise<ComparisonRequest | undefined> {
+export async function askComparison(
+  services: Pick<Services, 'connections' | 'selection'>,
+  target: unknown,
+): Promise<ComparisonRequest | undefined> {
+  const { connections } = services;
   const own = isConnectionTarget(target)
     ? connections.find(target.connectionId)
-    : await pickConnection(connections, {
+    : await pickConnection(services, {
         title: l10n.t('Compare With'),
         none: l10n.t('There is nothing to compare. Add a connection or open a snapshot file first.'),
       });

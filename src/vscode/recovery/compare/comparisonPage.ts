@@ -42,7 +42,7 @@ export function comparisonPage(services: Services): ReportKind<ComparisonAnswer,
     closesWithConnection: true,
     view: ({ content }) => content.report,
     run: async target => {
-      const request = await askComparison(connections, target);
+      const request = await askComparison(services, target);
       const configuration = request && connections.find(request.right.connectionId)?.configuration;
       return configuration && { configuration, content: await runComparison(services, request, { limit }) };
     },

@@ -279,7 +279,7 @@ function isDeletedAgain({ keys }: KeysOfSource, earlier: Page, later: Page): boo
 async function writeBack(services: Services, page: Page, { source, keys }: KeysOfSource): Promise<void> {
   const { connections } = services;
   const { connectionId, held } = await openOrigin(services, page, source);
-  const to = page.clusterId ?? (await pickWritableConnection(connections, l10n.t('Restore To')))?.configuration.id;
+  const to = page.clusterId ?? (await pickWritableConnection(services, l10n.t('Restore To')))?.configuration.id;
   if (to === undefined) {
     return;
   }

@@ -28,7 +28,7 @@ export async function restoreRevision(services: Services, given: unknown): Promi
   const { connectionId, key, revision } = target;
   const { connections } = services;
   const to = connections.find(connectionId)?.configuration.file
-    ? await pickWritableConnection(connections, l10n.t('Restore To'))
+    ? await pickWritableConnection(services, l10n.t('Restore To'))
     : connections.find(connectionId);
   if (!to) {
     return false;
@@ -80,7 +80,7 @@ async function askRestoration(services: Services, given: unknown, selected: unkn
     );
     return undefined;
   }
-  const to = source.configuration.file ? await pickWritableConnection(connections, l10n.t('Restore To')) : source;
+  const to = source.configuration.file ? await pickWritableConnection(services, l10n.t('Restore To')) : source;
   if (!to) {
     return undefined;
   }

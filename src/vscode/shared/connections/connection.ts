@@ -3,6 +3,7 @@ import type { Disposable } from '#core/base/disposable';
 import type { Event } from '#core/base/emitter';
 import type { EtcdscopeError } from '#core/base/errors';
 import type { ClusterCondition } from '#core/health/clusterCondition';
+import type { ClusterFacts } from '#core/health/healthFacts';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
@@ -64,6 +65,8 @@ export interface Connections {
   readonly onDidChangeList: Event<void>;
   readonly onDidChangeState: Event<Connection>;
   readonly onDidChangeCondition: Event<Connection>;
+  /** Fires with the facts of each {@link check} of a cluster. */
+  readonly onDidReadMembers: Event<{ readonly connectionId: string; readonly facts: ClusterFacts }>;
 
   /** Returns the reader of a connection. Connects first if necessary, and throws the errors of connecting. */
   reader(id: string): Promise<KeyspaceReader>;
@@ -90,6 +93,11 @@ export interface Connections {
   follow(id: string): Disposable;
   /** Runs a single check immediately. Never rejects. */
   check(id: string): Promise<void>;
+  /**
+   * Takes the condition that a page has found by asking all members, which saves the next check.
+   * @param readAt Milliseconds since 1970.
+   */
+  updateCondition(id: string, condition: ClusterCondition, readAt: number): void;
 
   /**
    * Makes the tree show the keyspace at a revision until the connection is closed; undefined selects the current

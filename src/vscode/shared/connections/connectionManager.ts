@@ -3,6 +3,8 @@ import { type Disposable, toDisposable } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 import { EtcdscopeError, hasCode, throwIfUnanswered } from '#core/base/errors';
 import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { ClusterCondition } from '#core/health/clusterCondition';
+import type { ClusterFacts } from '#core/health/healthFacts';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { type ConnectionConfiguration, placeOf } from '#report/connectionConfiguration';
 import type { OpenConnection } from '#sources/openedConnection';
@@ -21,6 +23,7 @@ export class ConnectionManager implements Connections, Disposable {
   private readonly listChanges = new Emitter<void>();
   private readonly stateChanges = new Emitter<Connection>();
   private readonly conditionChanges = new Emitter<Connection>();
+  private readonly memberReadings = new Emitter<{ readonly connectionId: string; readonly facts: ClusterFacts }>();
   private readonly checks = new ConnectionChecks((id, signal) => this.checkSession(id, signal));
   private readonly replacements = new Emitter<EtcdscopeError>();
   private sessions: ReadonlyMap<string, ConnectionSession> = new Map();
@@ -33,6 +36,7 @@ export class ConnectionManager implements Connections, Disposable {
   readonly onDidChangeList = this.listChanges.event;
   readonly onDidChangeState = this.stateChanges.event;
   readonly onDidChangeCondition = this.conditionChanges.event;
+  readonly onDidReadMembers = this.memberReadings.event;
   /** Fires with `cluster.replaced` when a connection has a new generation, before it reconnects. */
   readonly onDidReplaceCluster = this.replacements.event;
 
@@ -122,7 +126,7 @@ export class ConnectionManager implements Connections, Disposable {
 
   private async checkSession(id: string, signal: AbortSignal): Promise<boolean> {
     const session = this.sessions.get(id);
-    const isSettled = (await session?.check(signal)) ?? true;
+    const isSettled = !session || session.wasReadByPage(interval) || (await session.check(signal));
     if (session?.configuration.protectionDoubt && isSettled) {
       this.protectInBackground(session);
     }
@@ -215,6 +219,10 @@ export class ConnectionManager implements Connections, Disposable {
     await this.sessions.get(id)?.check(new AbortController().signal);
   }
 
+  updateCondition(id: string, condition: ClusterCondition, readAt: number): void {
+    this.sessions.get(id)?.updateCondition(condition, readAt);
+  }
+
   browseAt(id: string, revision: bigint | undefined): void {
     this.session(id).browsedRevision = revision;
     this.listChanges.fire();
@@ -225,6 +233,7 @@ export class ConnectionManager implements Connections, Disposable {
     this.listChanges.dispose();
     this.stateChanges.dispose();
     this.conditionChanges.dispose();
+    this.memberReadings.dispose();
     this.replacements.dispose();
     for (const session of this.sessions.values()) {
       session.dispose();
@@ -247,6 +256,7 @@ export class ConnectionManager implements Connections, Disposable {
         this.logCondition(session);
         this.conditionChanges.fire(session);
       },
+      didReadMembers: facts => this.memberReadings.fire({ connectionId: configuration.id, facts }),
       didChangeSource: () => this.listChanges.fire(),
       didReplaceCluster: error => {
         this.log.error(`Connection ${configuration.id}`, error);

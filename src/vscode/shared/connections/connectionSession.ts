@@ -3,6 +3,7 @@ import type { Disposable } from '#core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage, throwIfAborted } from '#core/base/errors';
 import type { HistoryMark } from '#core/etcd/historyMark';
 import type { ClusterCondition } from '#core/health/clusterCondition';
+import type { ClusterFacts } from '#core/health/healthFacts';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { type ConnectionConfiguration, describeAddress } from '#report/connectionConfiguration';
 import type { OpenConnection, OpenedConnection } from '#sources/openedConnection';
@@ -18,6 +19,7 @@ const minReplacementInterval = 5000;
 export interface SessionListener {
   didChangeState(session: ConnectionSession): void;
   didChangeCondition(session: ConnectionSession): void;
+  didReadMembers(facts: ClusterFacts): void;
   didChangeSource(): void;
   /** The cluster was restored from a backup or replaced by a different one. */
   didReplaceCluster(error: EtcdscopeError): void;
@@ -39,6 +41,10 @@ export class ConnectionSession implements Connection, Disposable {
   private readonly clusterPrefixes = new Set<string>();
   private wasConnected = false;
   private replacedAt = Number.NEGATIVE_INFINITY;
+  /** When the facts of the condition were read, in milliseconds since 1970. */
+  private conditionAt = 0;
+  /** When a page last read the members, in milliseconds since 1970; undefined if none has. */
+  private pageReadAt: number | undefined;
   condition: ClusterCondition | undefined;
   browsedRevision: bigint | undefined;
   generation: number | undefined;
@@ -103,9 +109,15 @@ export class ConnectionSession implements Connection, Disposable {
       if (state.kind === 'failed' && isOutage(state.error)) {
         await this.connectAutomatically(signal);
       } else if (opened?.findCondition) {
-        const condition = await opened.findCondition(signal);
+        const startedAt = Date.now();
+        // After a page has shown all members, asking fewer would hide what it has found.
+        const asksAllMembers = this.pageReadAt !== undefined;
+        const { condition, facts } = await opened.findCondition({ signal, asksAllMembers });
         if (this.opened === opened && !signal.aborted) {
-          this.setCondition(condition);
+          this.setCondition(condition, facts?.takenAt ?? startedAt);
+          if (facts) {
+            this.listener.didReadMembers(facts);
+          }
         }
         return condition.outage === undefined;
       }
@@ -113,6 +125,20 @@ export class ConnectionSession implements Connection, Disposable {
     } catch (error) {
       return !isOutage(error);
     }
+  }
+
+  /** See `Connections.updateCondition`. */
+  updateCondition(condition: ClusterCondition, readAt: number): void {
+    if (this.opened) {
+      this.pageReadAt = readAt;
+      this.setCondition(condition, readAt);
+    }
+  }
+
+  /** Returns true if a page has found a quorum within so many milliseconds. */
+  wasReadByPage(milliseconds: number): boolean {
+    const age = Date.now() - (this.pageReadAt ?? 0);
+    return this.condition !== undefined && !this.condition.outage && age >= 0 && age < milliseconds;
   }
 
   /** Closes the open source and cancels an attempt in progress. Does not change anything in the cluster. */
@@ -253,14 +279,20 @@ export class ConnectionSession implements Connection, Disposable {
     }
   }
 
-  private setCondition(condition: ClusterCondition): void {
+  private setCondition(condition: ClusterCondition, readAt: number): void {
+    // A check that waits for a silent member can end after a later one. The clock can also be set back.
+    if (readAt < this.conditionAt && this.conditionAt <= Date.now()) {
+      return;
+    }
+    this.conditionAt = readAt;
     const { id } = this.configuration;
     const outage = condition.outage && withConnection(condition.outage, id);
     const alarm = condition.alarm && withConnection(condition.alarm, id);
     const isChanged =
       outage?.message !== this.condition?.outage?.message ||
       alarm?.message !== this.condition?.alarm?.message ||
-      condition.unreachable.join() !== (this.condition?.unreachable ?? []).join();
+      condition.unreachable.join() !== (this.condition?.unreachable ?? []).join() ||
+      condition.cutOff?.join() !== this.condition?.cutOff?.join();
     this.condition = { ...condition, ...(outage && { outage }), ...(alarm && { alarm }) };
     if (isChanged) {
       this.listener.didChangeCondition(this);

@@ -22,6 +22,8 @@ export interface ConnectionQuestion {
   readonly remedies?: readonly CommandButton[];
 }
 
+type PickerServices = Pick<Services, 'connections' | 'selection'>;
+
 interface ListQuestion extends ConnectionQuestion {
   /** The connection that the user has selected. A different one is not taken without a question. */
   readonly selected?: Connection | undefined;
@@ -58,7 +60,7 @@ export async function chooseConnection(
     connectionOfRow(connections, target) ??
     (implied && !question.isAmbiguous?.(implied)
       ? implied
-      : pickConnection(connections, { ...question, applies: isCandidate }))
+      : pickConnection(services, { ...question, applies: isCandidate }))
   );
 }
 
@@ -88,7 +90,7 @@ export function connectionOfRow(connections: Pick<Connections, 'find'>, target: 
  * returns undefined. Also returns undefined if the user closes the list.
  */
 export async function pickConnection(
-  connections: Pick<Connections, 'all'>,
+  { connections, selection }: PickerServices,
   { title, applies = () => true, none, remedies, selected }: ListQuestion,
 ): Promise<Connection | undefined> {
   const candidates = connections.all.filter(applies);
@@ -103,11 +105,16 @@ export async function pickConnection(
   if (candidates.length === 1 && (!selected || candidates.includes(selected))) {
     return candidates[0];
   }
-  const items = candidates.map(connection => ({
-    label: shortened(connection.configuration.name),
-    description: placeOf(connection.configuration),
-    connection,
-  }));
+  // Enter takes the first one, which must not be a cluster that the user has closed or left.
+  const rank = ({ configuration, state }: Connection) =>
+    2 * Number(configuration.id === selection.connectionId) + Number(state.kind === 'connected');
+  const items = candidates
+    .toSorted((a, b) => rank(b) - rank(a))
+    .map(connection => ({
+      label: shortened(connection.configuration.name),
+      description: placeOf(connection.configuration),
+      connection,
+    }));
   const placeHolder = candidates.every(isFile) ? l10n.t('Choose a snapshot') : l10n.t('Choose a connection');
   return (await showQuickPick(items, { title, placeHolder, matchOnDescription: true }))?.connection;
 }
@@ -124,11 +131,11 @@ function firstSteps(): readonly CommandButton[] {
  * @param except A connection that is not offered.
  */
 export function pickWritableConnection(
-  connections: Pick<Connections, 'all'>,
+  services: PickerServices,
   title: string,
   except?: Connection,
 ): Promise<Connection | undefined> {
-  return pickConnection(connections, askForWritable(title, except));
+  return pickConnection(services, askForWritable(title, except));
 }
 
 /**
@@ -138,9 +145,9 @@ export function chooseWritableConnection(
   services: Pick<Services, 'connections' | 'selection'>,
   title: string,
 ): Promise<Connection | undefined> {
-  const selectedId = services.selection.targets()[0]?.connectionId;
+  const selectedId = services.selection.connectionId;
   const selected = services.connections.all.find(each => each.configuration.id === selectedId && isCluster(each));
-  return pickConnection(services.connections, { ...askForWritable(title), selected });
+  return pickConnection(services, { ...askForWritable(title), selected });
 }
 
 function askForWritable(title: string, except?: Connection): ConnectionQuestion {

@@ -60,7 +60,7 @@ export function capabilityPage<Input, Result, Own extends Button>(
     const found = await runInWindow(services, capability, source, input, progress);
     const answer = found.with(complete(found.result, configuration.id));
     if (savedAs && revision === undefined) {
-      (await services.clusterStatus()).keep(configuration, savedAs, answer.report.verdict);
+      (await services.facts()).keep(configuration, savedAs, answer.report.verdict);
     }
     return answer;
   }

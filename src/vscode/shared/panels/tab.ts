@@ -50,7 +50,10 @@ export class Tab {
   ) {
     openTabs.add(this);
     webviewPanel.webview.onDidReceiveMessage(message => this.receive(message));
-    webviewPanel.onDidChangeViewState(() => this.current?.updateVisibility());
+    webviewPanel.onDidChangeViewState(() => {
+      this.current?.updateVisibility();
+      this.announce();
+    });
     webviewPanel.onDidDispose(() => this.close());
   }
 
@@ -179,6 +182,12 @@ export class Tab {
       ...(connection && { navigation: navigationOf(name, connection, open, isPageName(back) ? back : undefined) }),
     });
     page.updateVisibility();
+    this.announce();
+  }
+
+  private announce(): void {
+    const isActive = openTabs.has(this) && this.webviewPanel.active;
+    this.services.selection.update(isActive ? this.connectionId : undefined);
   }
 
   private receive(message: unknown): void {
@@ -201,6 +210,7 @@ export class Tab {
       for (const page of this.pages) {
         page.dispose();
       }
+      this.announce();
     }
   }
 }

@@ -12,7 +12,6 @@ import { readEvents } from '#core/etcd/internal/pastEvents';
 import { hasReliableProgress } from '#core/etcd/internal/watch/watchStream';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { watchKeys } from '#core/etcd/watchKeys';
-import type { HealthFacts } from '#core/health/healthFacts';
 import { keyText } from '#core/keyspace/keyText';
 import { liveHistory } from '#core/keyspace/liveHistory';
 import { maxReplayedRevisions } from '#core/keyspace/replayLimits';
@@ -72,21 +71,12 @@ describe('what reads cost a cluster and a link', function () {
     });
   }
 
-  it('a health check reads each value once, and its repetition none, with the same findings', async () => {
+  it('a health check reads each value once', async () => {
     const source = clusterSource({ id: 'a', name: 'a', endpoints: [far()] }, store);
-    const check = async (keysFrom?: HealthFacts) => {
-      const outcome = await runToResult(healthCapability, source, { keysFrom });
-      return outcome.kind === 'examined' ? outcome : assert.fail();
-    };
     const data = await measure(() => store.range(prefixRange(emptyBytes)));
-    const first = await measure(check);
-    const again = await measure(() => check(first.result.facts));
+    const check = await measure(() => runToResult(healthCapability, source, {}));
     // Without gzip, the metrics alone have 175 kB.
-    assert.ok(first.bytes < data.bytes + 40_000 && again.bytes < 40_000, `${first.bytes} ${again.bytes}`);
-    const aboutKeys = ({ result }: typeof first) =>
-      result.report.checks.filter(({ id, theme }) => theme === 'kubernetes' || id === 'secretsEncryption');
-    assert.deepEqual(aboutKeys(again), aboutKeys(first));
-    assert.equal(again.result.facts.keysReadAt, first.result.facts.takenAt);
+    assert.ok(check.bytes < data.bytes + 40_000, String(check.bytes));
   });
 
   it('a health check reads each value once also if most of the database is history', async () => {

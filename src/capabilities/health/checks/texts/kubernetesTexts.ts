@@ -225,7 +225,12 @@ export function kubernetesTexts() {
   } satisfies Partial<CheckTexts>;
 }
 
-function secretsText({ count, sampled, plaintext, hasOtherRegistries }: CheckMeasures['secretsEncryption']): string {
+export function secretsText({
+  count,
+  sampled,
+  plaintext,
+  hasOtherRegistries,
+}: CheckMeasures['secretsEncryption']): string {
   const counts = numberTexts({ count, sampled, plaintext });
   if (plaintext > 0) {
     return sampled === count && !hasOtherRegistries

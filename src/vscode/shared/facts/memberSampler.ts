@@ -1,4 +1,4 @@
-import { memberKey, memberName } from '#capabilities/health/index';
+import { memberKey, memberName } from '#capabilities/memberFacts';
 import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
 import type { Histogram } from '#core/health/histogram';
 import { histogramQuantile, subtractHistograms } from '#core/health/histogram';

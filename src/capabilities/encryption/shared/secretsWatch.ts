@@ -1,0 +1,137 @@
+/** Follows the Secrets of a cluster, and keeps only whether and how each of them is encrypted. */
+
+import { bytesFromText, compareBytes, latin1FromBytes } from '#core/base/bytes';
+import type { Disposable } from '#core/base/disposable';
+import { hasCode } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
+import { type KeyValue, laterRevision } from '#core/base/keyValue';
+import { parseAtRest } from '#core/encryption/parseAtRest';
+import { type LiveRow, LiveRows, type LiveRowsOptions } from '#core/etcd/liveRows';
+import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
+import { atRestText, plaintext } from '../audit/atRestState';
+import type { SecretsReading } from './secretsReading';
+
+/** Nobody has asked for this read, so it is limited. Of further Secrets, only the keys are read. */
+const maxValueBytes = 16 * 1024 ** 2;
+const maxSecrets = 100_000;
+/** Each prefix of an API server takes one watch. If there are more, they are polled. */
+const maxWatches = 8;
+/** Milliseconds in which changes are collected for one reading, and their multiple of the time that a reading takes. */
+const minPause = 250;
+const pauseFactor = 20;
+
+export interface SecretsWatchOptions extends Pick<LiveRowsOptions<unknown>, 'reader' | 'store'> {
+  /** Returns the last audit, which stands in for the values that have not changed since. */
+  lastAudit(): SecretsReading | undefined;
+  onReading(reading: SecretsReading): void;
+}
+
+/** How a Secret is stored, as in an `AuditFigure`; undefined if its value was not read. */
+type Encryption = string | undefined;
+
+export class SecretsWatch implements Disposable {
+  private readonly live: LiveRows<Encryption>;
+  private timer: NodeJS.Timeout | undefined;
+  private pause = minPause;
+  private isDenied = false;
+
+  /** Reads nothing before {@link follow}. */
+  constructor(private readonly options: SecretsWatchOptions) {
+    const { reader, store } = options;
+    this.live = new LiveRows({
+      reader,
+      store,
+      maxRows: maxSecrets,
+      summarize: describeEncryption,
+      wantsValue: (_key, bytesRead) => bytesRead < maxValueBytes,
+    });
+    this.live.onDidChange(() => this.update());
+  }
+
+  /** See `LiveRows`. */
+  get confirmedAt(): number | undefined {
+    return this.live.confirmedAt;
+  }
+
+  /** @param registries The prefixes of the API servers, such as `/registry`. */
+  follow(registries: readonly string[]): void {
+    const spans = registries.map(registry => prefixRange(bytesFromText(`${registry}/secrets/`)));
+    if (!this.isDenied) {
+      this.live.follow({ spans: spans.sort((a, b) => compareBytes(a.key, b.key)), maxWatches });
+    }
+  }
+
+  /** Ends all requests. When it follows again, it reads only the values that have changed. */
+  stop(): void {
+    this.live.pause();
+  }
+
+  /** Reports a new reading soon. */
+  update(): void {
+    this.timer ??= setTimeout(() => {
+      this.timer = undefined;
+      const startedAt = performance.now();
+      this.report();
+      this.pause = Math.max(minPause, (performance.now() - startedAt) * pauseFactor);
+    }, this.pause);
+  }
+
+  dispose(): void {
+    clearTimeout(this.timer);
+    this.live.dispose();
+  }
+
+  private report(): void {
+    const { freshness, confirmedAt, revision, rows, isPartial } = this.live;
+    if (freshness.kind === 'stale' && hasCode(freshness.error, 'auth.permissionDenied')) {
+      // etcd logs every denied request.
+      this.isDenied = true;
+      this.live.pause();
+    }
+    // Without a revision, some keys were not read yet, and a count would be too low.
+    if (confirmedAt === undefined || (revision === 0n && freshness.kind !== 'stale')) {
+      return;
+    }
+    const counted = countSecrets([...rows.values()], this.options.lastAudit());
+    const isLive = freshness.kind === 'live' || freshness.kind === 'polled';
+    const beyond = isPartial && { count: rows.size + 1, byEncryption: undefined };
+    this.options.onReading({ source: 'watch', revision, at: confirmedAt, isLive, ...counted, ...beyond });
+  }
+}
+
+function describeEncryption({ value, isValueMissing }: KeyValue): Encryption {
+  if (isValueMissing) {
+    return undefined;
+  }
+  const envelope = isReadableAtRest(value) ? undefined : parseAtRest(value);
+  return envelope ? atRestText(envelope) : plaintext;
+}
+
+function countSecrets(rows: readonly LiveRow<Encryption>[], audit: SecretsReading | undefined) {
+  const auditedPlaintext = new Set(audit?.plaintextKeys);
+  const plaintextKeys: string[] = [];
+  const byEncryption = new Map<string, number>();
+  let modRevision = 0n;
+  let read = 0;
+  let sampled = 0;
+  for (const { key, cells: encryption, ...row } of rows) {
+    const isAudited = row.modRevision <= (audit?.revision ?? 0n);
+    if (isAudited ? auditedPlaintext.has(latin1FromBytes(key)) : encryption === plaintext) {
+      plaintextKeys.push(latin1FromBytes(key));
+    }
+    if (encryption !== undefined) {
+      byEncryption.set(encryption, (byEncryption.get(encryption) ?? 0) + 1);
+      read++;
+    }
+    sampled += Number(isAudited || encryption !== undefined);
+    modRevision = laterRevision(modRevision, row.modRevision);
+  }
+  return {
+    count: rows.length,
+    sampled,
+    plaintext: plaintextKeys.length,
+    plaintextKeys: plaintextKeys.sort(),
+    byEncryption: read === rows.length ? byEncryption : undefined,
+    modRevision,
+  };
+}

@@ -1,0 +1,216 @@
+import type * as vscode from 'vscode';
+import { findAuditChange } from '#capabilities/encryption/shared/auditChange';
+import { chooseReading, type SecretsReading } from '#capabilities/encryption/shared/secretsReading';
+import {
+  type ClusterKnowledge,
+  findSecretsReading,
+  type HealthOutcome,
+  parseThresholds,
+  updateHealth,
+} from '#capabilities/health/shared/clusterKnowledge';
+import {
+  type ResultsOfCluster,
+  resultsOf,
+  type SavedCheck,
+  type SavedSubject,
+  withResult,
+} from '#capabilities/health/shared/savedResults';
+import { DisposableOwner } from '#core/base/disposable';
+import { Emitter } from '#core/base/emitter';
+import { judgeClusterCondition } from '#core/health/clusterCondition';
+import type { ClusterFacts } from '#core/health/healthFacts';
+import type { HealthReport } from '#core/health/healthReport';
+import { type ConnectionConfiguration, isCluster, placeOf } from '#report/connectionConfiguration';
+import { errorSummary, failureSentence } from '#report/errors/errorSentences';
+import { type Connection, type Connections, isKine } from '../connections/connection';
+import { healthThresholds } from '../settings';
+import { MemberReadings, type ReadingOptions } from './memberReadings';
+
+/** The name of the saved results in the data that VS Code stores between windows. */
+const memoryKey = 'keptResults';
+
+interface Entry {
+  /** The address and the generation of the connection. With different ones, the readings are of a different cluster. */
+  readonly identity: string;
+  readonly members: MemberReadings;
+  secrets?: SecretsReading;
+  /** The Secrets as the last audit has read them. */
+  auditedSecrets?: SecretsReading;
+  health?: HealthOutcome;
+  /** The report of the last health check that has reached the cluster. */
+  lastReport?: HealthReport;
+}
+
+/**
+ * What this window knows about each cluster. Whoever reads something adds it here, and the tree, the pages and the status
+ * bar draw from here, so that they cannot disagree. The store itself reads nothing.
+ */
+export class FactStore extends DisposableOwner {
+  private readonly changes = this.disposables.add(new Emitter<string>());
+  private readonly entries = new Map<string, Entry>();
+
+  /** Fires with the id of a connection whose facts or state have changed. */
+  readonly onDidChange = this.changes.event;
+
+  constructor(
+    private readonly connections: Connections,
+    private readonly memory: Pick<vscode.Memento, 'get' | 'update'>,
+  ) {
+    super();
+    const announce = ({ configuration }: Connection) => this.changes.fire(configuration.id);
+    this.disposables.addAll(
+      connections.onDidChangeState(announce),
+      connections.onDidChangeCondition(announce),
+      connections.onDidChangeList(() => {
+        for (const id of [...this.entries.keys()].filter(each => !connections.find(each))) {
+          this.entries.delete(id);
+        }
+        connections.all.map(announce);
+      }),
+      connections.onDidReadMembers(({ connectionId, facts }) => {
+        this.members(connectionId).add(facts);
+        this.changes.fire(connectionId);
+      }),
+    );
+  }
+
+  /** Returns everything that is known about a connection, with the newest reading of each subject. */
+  knowledge(connection: Connection): ClusterKnowledge {
+    const { configuration, state, condition } = connection;
+    const { connections } = this;
+    const { members, secrets, health } = this.entry(configuration.id);
+    const readings = {
+      health,
+      live: members.latest,
+      lastReached: members.lastReached,
+      secrets,
+      kept: this.kept(configuration),
+    };
+    const { changes: thresholds } = parseThresholds(healthThresholds());
+    return {
+      ...readings,
+      ...updateHealth(readings, thresholds),
+      ...(health?.kind === 'examined' && state.kind !== 'connected' && { outdated: 'disconnected' }),
+      name: configuration.name,
+      state: describeState(connection),
+      failure:
+        state.kind === 'failed'
+          ? { sentence: failureSentence(state.error, connections), summary: errorSummary(state.error) }
+          : undefined,
+      condition,
+      thresholds,
+      wording: { connections },
+      now: Date.now(),
+    };
+  }
+
+  members(connectionId: string): MemberReadings {
+    return this.entry(connectionId).members;
+  }
+
+  /** Takes a reading that has asked all members. Returns the latest one. */
+  addMembers(connectionId: string, reading: ClusterFacts, options?: ReadingOptions): ClusterFacts {
+    const facts = this.members(connectionId).add(reading, options);
+    const condition = judgeClusterCondition(facts);
+    if (!condition.outage) {
+      this.connections.updateCondition(connectionId, condition, facts.takenAt);
+    } else if (!this.connections.find(connectionId)?.condition?.outage) {
+      // An outage stops editors and watches, so the connection first waits whether it outlasts an election.
+      void this.connections.check(connectionId);
+    }
+    this.changes.fire(connectionId);
+    return facts;
+  }
+
+  secrets(connectionId: string): SecretsReading | undefined {
+    return this.entry(connectionId).secrets;
+  }
+
+  auditedSecrets(connectionId: string): SecretsReading | undefined {
+    return this.entry(connectionId).auditedSecrets;
+  }
+
+  addSecrets(connectionId: string, reading: SecretsReading): void {
+    const entry = this.entry(connectionId);
+    entry.secrets = chooseReading(entry.secrets, reading);
+    if (reading.source === 'audit') {
+      entry.auditedSecrets = reading;
+    }
+    const configuration = this.connections.find(connectionId)?.configuration;
+    const audit = configuration && this.kept(configuration).encryption;
+    const change = audit && !audit.isOutdated ? findAuditChange(audit, entry.secrets) : 'none';
+    if (configuration && audit && (change === 'plaintext' || change === 'verdict')) {
+      // It is saved, so that the audit does not return with the next window.
+      this.keep(configuration, 'encryption', { ...audit, isOutdated: true }, audit.at);
+    }
+    this.changes.fire(connectionId);
+  }
+
+  /** Returns the last health check as it was made, and the last one that has reached the cluster. */
+  lastCheck(connectionId: string): Pick<Entry, 'health' | 'lastReport'> {
+    return this.entry(connectionId);
+  }
+
+  addHealth(outcome: HealthOutcome): void {
+    const { id } = outcome.configuration;
+    const configuration = this.connections.find(id)?.configuration;
+    if (!configuration || placeOf(configuration) !== placeOf(outcome.configuration)) {
+      return;
+    }
+    const entry = this.entry(id);
+    entry.health = outcome;
+    if (outcome.kind === 'examined') {
+      entry.lastReport = outcome.report;
+    }
+    const secrets = findSecretsReading(outcome);
+    if (secrets) {
+      this.addSecrets(id, secrets);
+    }
+    if (outcome.kind === 'examined' && !outcome.facts.kine) {
+      this.addMembers(id, outcome.facts, { isCompared: true });
+    }
+    this.changes.fire(id);
+  }
+
+  /** Returns the saved results of a connection, also those of earlier windows. */
+  kept(configuration: ConnectionConfiguration): ResultsOfCluster {
+    return resultsOf(this.memory.get(memoryKey), configuration);
+  }
+
+  /** Saves a result for this window and for later ones. `at` is its time in milliseconds since 1970. */
+  keep(
+    configuration: ConnectionConfiguration,
+    subject: SavedSubject,
+    result: Omit<SavedCheck, 'at'>,
+    at = Date.now(),
+  ): void {
+    const stored = withResult(this.memory.get(memoryKey), configuration, subject, { ...result, at });
+    // If it cannot be written, the next window says that this was not checked.
+    this.memory.update(memoryKey, stored).then(undefined, () => undefined);
+    this.changes.fire(configuration.id);
+  }
+
+  private entry(connectionId: string): Entry {
+    const connection = this.connections.find(connectionId);
+    const identity = connection ? `${connection.generation} ${placeOf(connection.configuration)}` : '';
+    const known = this.entries.get(connectionId);
+    if (known?.identity === identity) {
+      return known;
+    }
+    // An open page keeps listening to the same readings.
+    known?.members.clear();
+    const entry = { identity, members: known?.members ?? new MemberReadings() };
+    this.entries.set(connectionId, entry);
+    return entry;
+  }
+}
+
+function describeState(connection: Connection): ClusterKnowledge['state'] {
+  if (connection.state.kind !== 'connected') {
+    return connection.state.kind;
+  }
+  if (!isCluster(connection)) {
+    return 'file';
+  }
+  return isKine(connection) ? 'kine' : 'connected';
+}

@@ -1,0 +1,162 @@
+import { SecretsWatch } from '#capabilities/encryption/shared/secretsWatch';
+import type { Source } from '#capabilities/source';
+import { type Disposable, DisposableOwner } from '#core/base/disposable';
+import { hasCode, isOutage } from '#core/base/errors';
+import { settings } from '#manifest/ids';
+import { isCluster } from '#report/connectionConfiguration';
+import type { Connection, Connections } from '../connections/connection';
+import { FollowedConnections } from '../connections/followedConnections';
+import { Poller } from '../connections/poller';
+import type { Log } from '../log';
+import { openTabs } from '../panels/openTabs';
+import type { Selection } from '../selection';
+import { onDidChangeSettings, showsRowDetails } from '../settings';
+import type { FactStore } from './factStore';
+
+/** Milliseconds before a cluster is searched for Kubernetes again, if that has failed or if it has none. */
+const searchPause = 10_000;
+
+/** The services that exist before the facts do. */
+export interface WindowParts {
+  readonly connections: Connections;
+  readonly selection: Selection;
+  readonly log: Log;
+}
+
+/**
+ * Keeps the members and the Secrets of a cluster current while the etcd view or the tab of the cluster is visible. It never
+ * connects, and never runs a health check or an audit.
+ */
+export class ShownClusters extends DisposableOwner {
+  private readonly followed: FollowedConnections;
+  private readonly secrets = new Map<string, FollowedSecrets>();
+
+  constructor(
+    private readonly services: WindowParts,
+    private readonly facts: FactStore,
+  ) {
+    super();
+    const { connections, selection } = services;
+    this.followed = this.disposables.add(new FollowedConnections(connections));
+    const update = () => this.update();
+    this.disposables.addAll(
+      selection.onDidChange(update),
+      connections.onDidChangeList(update),
+      connections.onDidChangeState(update),
+      connections.onDidChangeCondition(update),
+      onDidChangeSettings([settings.rowDetails], update),
+      facts.onDidChange(id => this.secrets.get(id)?.noteAudit()),
+    );
+    update();
+  }
+
+  private update(): void {
+    const { connections } = this.services;
+    const clusters = connections.all.filter(isCluster);
+    // The status bar shows a problem also while nothing else does, and must notice its end.
+    const followed = clusters.filter(connection => this.isShown(connection) || hasProblem(connection));
+    this.followed.set(new Set(followed.map(({ configuration }) => configuration.id)));
+
+    for (const [id, secrets] of this.secrets) {
+      if (connections.find(id)?.source?.store !== secrets.source.store) {
+        this.disposables.delete(secrets);
+        this.secrets.delete(id);
+      }
+    }
+    for (const connection of clusters) {
+      this.followSecrets(connection);
+    }
+  }
+
+  private followSecrets(connection: Connection): void {
+    const { configuration, source } = connection;
+    // Without details, the user has asked that no value is read in the background.
+    const isWanted = this.isShown(connection) && showsRowDetails();
+    if (isWanted && source && !this.secrets.has(configuration.id)) {
+      const secrets = new FollowedSecrets(source, this.facts, this.services.log);
+      this.secrets.set(configuration.id, this.disposables.add(secrets));
+    }
+    this.secrets.get(configuration.id)?.setWanted(isWanted);
+  }
+
+  private isShown({ configuration: { id } }: Connection): boolean {
+    return (
+      this.services.selection.isViewVisible ||
+      [...openTabs].some(tab => tab.connectionId === id && tab.hasStrip && tab.webviewPanel.visible)
+    );
+  }
+}
+
+function hasProblem({ condition }: Connection): boolean {
+  return Boolean(condition?.outage ?? condition?.alarm ?? condition?.cutOff ?? condition?.unreachable.length);
+}
+
+/** The watch of the Secrets on one open connection. */
+class FollowedSecrets implements Disposable {
+  private readonly watch: SecretsWatch;
+  private readonly search = new Poller({ work: signal => this.start(signal), pauseAfter: () => searchPause });
+  private isWanted = false;
+  private audit: unknown;
+
+  constructor(
+    readonly source: Source,
+    private readonly facts: FactStore,
+    private readonly log: Log,
+  ) {
+    const { id } = source.configuration;
+    this.watch = new SecretsWatch({
+      reader: source.reader,
+      store: source.store,
+      lastAudit: () => facts.auditedSecrets(id),
+      onReading: reading => facts.addSecrets(id, reading),
+    });
+  }
+
+  setWanted(isWanted: boolean): void {
+    if (isWanted && !this.isWanted) {
+      this.search.start();
+    } else if (!isWanted && this.isWanted) {
+      this.search.stop();
+      this.watch.stop();
+    }
+    this.isWanted = isWanted;
+  }
+
+  /** Counts again after a new audit, which has read the values that the watch has omitted. */
+  noteAudit(): void {
+    const audit = this.facts.auditedSecrets(this.source.configuration.id);
+    if (audit !== this.audit) {
+      this.audit = audit;
+      this.watch.update();
+    }
+  }
+
+  dispose(): void {
+    this.search.dispose();
+    this.watch.dispose();
+    // The last reading must not stay live.
+    const { id } = this.source.configuration;
+    const reading = this.facts.secrets(id);
+    if (reading?.isLive) {
+      this.facts.addSecrets(id, { ...reading, isLive: false, at: this.watch.confirmedAt ?? reading.at });
+    }
+  }
+
+  private async start(signal: AbortSignal): Promise<void> {
+    try {
+      const { listUsedRegistries } = await import('#capabilities/knownRegistries');
+      const registries = await listUsedRegistries(this.source.reader);
+      if (!signal.aborted && registries.length > 0) {
+        this.search.stop();
+        this.watch.follow(registries);
+      }
+    } catch (error) {
+      if (!isOutage(error) && !signal.aborted) {
+        this.search.stop();
+        if (!hasCode(error, 'cancelled', 'connection.closed', 'auth.permissionDenied')) {
+          this.log.error('Looking for Secrets', error);
+        }
+      }
+    }
+  }
+}
