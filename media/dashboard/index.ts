@@ -1,11 +1,11 @@
 import type { dashboard } from '#protocol/dashboard';
 import type { DashboardView } from '#report/membersView';
-import { announcement, button, errorLine, iconButton } from '../ui/controls';
+import { announcement, button, errorLine } from '../ui/controls';
 import { element, setText } from '../ui/element';
-import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { onNextFrame } from '../ui/nextFrame';
 import { openPage } from '../ui/page';
+import { refreshButton } from '../ui/reportParts';
 import { type ChartLayout, Charts, chartLayout } from './charts';
 import { Members } from './members';
 import { Notes } from './notes';
@@ -30,8 +30,8 @@ class Heading {
           { class: 'toolbar' },
           button({ label: l10n.t('Run Health Check'), onClick: () => host.post('checkHealth') }),
           button({ label: l10n.t('Status as JSON'), onClick: () => host.post('openStatus') }),
-          iconButton({ label: l10n.t('Refresh Now'), icon: icons.refresh, onClick: () => host.post('refresh') }),
         ),
+        refreshButton(l10n.t('Refresh Now'), () => host.post('refresh')),
       ),
       this.notes.element,
     );

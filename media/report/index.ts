@@ -20,7 +20,16 @@ import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { levelNames } from '../ui/levelNames';
 import { openPage } from '../ui/page';
-import { actionLine, commandLines, folded, heading, proseNodes, section, verdictCard } from '../ui/reportParts';
+import {
+  actionLine,
+  commandLines,
+  folded,
+  heading,
+  proseNodes,
+  refreshButton,
+  section,
+  verdictCard,
+} from '../ui/reportParts';
 import { drawLanes } from './lanes';
 import { drawList, type LongList, listLayout } from './longList';
 import { DrawnParts, drawLines, drawScope, drawTasks, drawTiles, plainButton } from './overviewParts';
@@ -64,7 +73,9 @@ function show(view: AnyReport): void {
   const headingNow = JSON.stringify([title, facts, takenAt, actions]);
   if (headingNow !== shownHeading) {
     shownHeading = headingNow;
-    header.replaceChildren(...heading({ title, facts, takenAt, buttons: actions.map(actionButton) }));
+    const buttons = actions.filter(({ isRefresh }) => !isRefresh).map(actionButton);
+    const [refresh] = actions.filter(({ isRefresh }) => isRefresh).map(actionButton);
+    header.replaceChildren(...heading({ title, facts, takenAt, buttons, refresh }));
   }
   const { finder, filters } = view;
   keepChildren(
@@ -73,7 +84,6 @@ function show(view: AnyReport): void {
       (finder || filters) && drawn.of([finder, filters], () => drawScope(view, act)),
       stages && drawStages(stages),
       progress ? progressLine(title, progress) : drawVerdict(verdict, verdictActions),
-      view.secondVerdict && !progress && drawSecondVerdict(view.secondVerdict),
       notice && element('div', { class: 'notice' }, icon(icons.information), paragraph(notice)),
       ...sections.map(keptSection),
     ]),
@@ -85,15 +95,6 @@ function show(view: AnyReport): void {
 
 function drawVerdict(verdict: AnyReport['verdict'], actions: readonly ReportAction<Button>[]): HTMLElement {
   return drawn.of([verdict, actions], () => verdictCard(verdict, actions.map(actionButton)));
-}
-
-function drawSecondVerdict({ level, sentence, detail }: AnyReport['verdict']): HTMLElement {
-  return element(
-    'p',
-    { class: `second-verdict ${level}` },
-    icon(icons[level]),
-    element('span', {}, element('strong', {}, sentence), ' ', detail),
-  );
 }
 
 /** Leaves a section in place if it has not changed. Not those with a state of their own, such as the rows of a list. */
@@ -117,7 +118,7 @@ function actionButton(action: ReportAction<Button>): HTMLElement {
     return plainButton('link', action, act);
   }
   const options = { ...rest, onClick: () => act(id) };
-  return isRefresh ? iconButton({ ...options, icon: icons.refresh }) : button(options);
+  return isRefresh ? refreshButton(options.label, options.onClick) : button(options);
 }
 
 function drawSection(view: ReportSection<Button>): HTMLElement {

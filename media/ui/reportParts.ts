@@ -2,6 +2,7 @@
  * The parts of which the pages with a verdict consist, so that all of them look alike. Their styles are in report.css.
  */
 
+import { presentItems } from '#core/base/collections';
 import type { Prose } from '#report/reportView';
 import { isBlock } from '#report/reportView';
 import { sentencesOf, withoutPeriod } from '#report/sentences';
@@ -19,10 +20,12 @@ export interface HeadingParts {
   /** Replaces all facts but the subject with the age. In milliseconds since 1970. */
   readonly takenAt?: number | undefined;
   readonly buttons: readonly HTMLElement[];
+  /** See {@link refreshButton}. */
+  readonly refresh?: HTMLElement | undefined;
 }
 
 /** Returns what each page begins with: the title, its subject below, and the buttons at the end of the line. */
-export function heading({ title, facts, takenAt, buttons }: HeadingParts): readonly HTMLElement[] {
+export function heading({ title, facts, takenAt, buttons, refresh }: HeadingParts): readonly HTMLElement[] {
   const spans = facts.map(text => element('span', { text }));
   const words = element(
     'div',
@@ -32,7 +35,14 @@ export function heading({ title, facts, takenAt, buttons }: HeadingParts): reado
       ? element('div', { class: 'facts' }, ...spans)
       : element('div', { class: 'facts', title: facts.join(' · ') }, ...spans.slice(0, 1), age(takenAt)),
   );
-  return buttons.length === 0 ? [words] : [words, element('div', { class: 'toolbar' }, ...buttons)];
+  return presentItems([words, buttons.length > 0 && element('div', { class: 'toolbar' }, ...buttons), refresh]);
+}
+
+/** Returns the button that stays in the upper right corner of a heading, also if the others move to a second line. */
+export function refreshButton(label: string, onClick: () => void): HTMLElement {
+  const made = iconButton({ label, icon: icons.refresh, onClick });
+  made.classList.add('refresh');
+  return made;
 }
 
 /** In minutes. */

@@ -9,7 +9,7 @@ import { problemText } from '#report/errors/problemText';
 import { shownKey } from '#report/keyInput';
 import { bytesText, nameText, numberText, textLanguage } from '#report/messageText';
 import { quantityText } from '#report/quantityText';
-import { prose, type ReportSection, type ReportView } from '#report/reportView';
+import { againAction, prose, type ReportSection, type ReportView } from '#report/reportView';
 import type { Verdict } from '#report/verdict';
 import { memberName } from '../../memberFacts';
 
@@ -179,7 +179,7 @@ export function loadReport(load: Load): ReportView {
         commands: [listRequestsCommand()],
       },
     ]),
-    actions: [],
+    actions: [{ id: againAction, label: l10n.t('Measure Again'), isRefresh: true }],
   };
 }
 

@@ -14,6 +14,8 @@ export interface PageEntry {
   readonly label: () => string;
   /** The command that opens the page. A page without one has a link only while it is open. */
   readonly command?: CommandName;
+  /** True if its command asks a question first, which its link shows with an ellipsis. */
+  readonly asks?: true;
   /** Returns true for the connections that can have the page; all by default. */
   readonly applies?: (connection: Connection) => boolean;
 }
@@ -48,10 +50,27 @@ const pages = {
   access: { place: 'menu', label: () => l10n.t('Access'), command: 'showAccess', applies: isEtcd },
   freeSpace: { place: 'menu', label: () => l10n.t('Free Space'), command: 'freeSpace', applies: isEtcd },
   leftovers: { place: 'menu', label: () => l10n.t('Leftovers'), command: 'findLeftovers' },
-  keyRollout: { place: 'menu', label: () => l10n.t('Key Rollout'), command: 'rotateEncryptionKey', applies: isEtcd },
-  kubernetesUpgrade: { place: 'menu', label: () => l10n.t('Kubernetes Upgrade'), command: 'checkKubernetesUpgrade' },
-  etcdUpgrade: { place: 'menu', label: () => l10n.t('etcd Upgrade'), command: 'checkEtcdUpgrade', applies: isEtcd },
-  comparison: { place: 'menu', label: () => l10n.t('Comparison'), command: 'compareWith' },
+  keyRollout: {
+    place: 'menu',
+    label: () => l10n.t('Key Rollout'),
+    command: 'rotateEncryptionKey',
+    asks: true,
+    applies: isEtcd,
+  },
+  kubernetesUpgrade: {
+    place: 'menu',
+    label: () => l10n.t('Kubernetes Upgrade'),
+    command: 'checkKubernetesUpgrade',
+    asks: true,
+  },
+  etcdUpgrade: {
+    place: 'menu',
+    label: () => l10n.t('etcd Upgrade'),
+    command: 'checkEtcdUpgrade',
+    asks: true,
+    applies: isEtcd,
+  },
+  comparison: { place: 'menu', label: () => l10n.t('Comparison'), command: 'compareWith', asks: true },
   'snapshot rebuild': { place: 'menu', label: () => l10n.t('Rebuild') },
 } satisfies Record<string, PageEntry>;
 
@@ -88,7 +107,10 @@ export function navigationOf(
   open: readonly string[],
   back: PageName | undefined,
 ): Navigation {
-  const link = (name: PageName) => ({ page: name, label: pageList[name].label() });
+  const link = (name: PageName) => {
+    const { label, asks } = pageList[name];
+    return { page: name, label: asks && name !== page && !open.includes(name) ? `${label()}…` : label() };
+  };
   return {
     strip: listPages('strip', connection).map(link),
     menu: listPages('menu', connection, open).map(link),

@@ -12,6 +12,7 @@ import { type Button, isTaskButton, type ReportButton } from '#report/buttons';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { errorSentence } from '#report/errors/errorSentences';
 import { shortened, textLanguage } from '#report/messageText';
+import { layOutPage } from '#report/pageLayout';
 import {
   type AnyReport,
   againAction,
@@ -296,7 +297,7 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
 
   private send(entry: OpenTab<T, Own>, when: 'always' | 'ifChanged'): void {
     const { shown, tab } = entry;
-    const view = this.viewOf(entry);
+    const view = layOutPage(this.viewOf(entry));
     const json = JSON.stringify(view);
     const isSame = shown?.json === json && shown.content === tab.content;
     // A new revision in the heading of a live page must not make its buttons invalid.
