@@ -216,6 +216,8 @@ export class WatchPanel implements Disposable {
   dispose(): void {
     this.rest();
     this.disposables.dispose();
+    // The stack of an error in a library can keep this panel alive, and the events are most of its size.
+    this.model.clear();
   }
 
   private async open() {
