@@ -92,8 +92,44 @@ export function lostRowAlert(page: Page): Locator {
 
 /** Chooses an entry of a row's context menu or of one of its submenus by its title. */
 export async function chooseFromContextMenu(row: Locator, title: string): Promise<void> {
-  await clickRow(row, { button: 'right' });
+  await openContextMenu(row);
   await chooseFromRowMenu(row.page(), title);
+}
+
+/** Milliseconds. VS Code draws a change of the tree at most 200 ms after it, and we wait 300 ms between two. */
+const restingTime = 600;
+
+/**
+ * Opens the menu of a row after the tree has drawn what a previous step has changed. VS Code 1.139 gives the tree the
+ * focus at the end of each update, until a timer has noted that the tree has lost it. So an update that ends just after
+ * the click closes the menu (`doRefresh` in src/vs/workbench/browser/parts/views/treeView.ts).
+ */
+async function openContextMenu(row: Locator): Promise<void> {
+  await row.waitFor();
+  await row.page().locator('.part.sidebar').evaluate(waitForRest, restingTime);
+  await clickRow(row, { button: 'right' });
+}
+
+/** Runs in the page. A tree that never rests is part of the test, so the wait has a limit. */
+function waitForRest(sidebar: { ownerDocument: { defaultView: unknown } }, milliseconds: number): Promise<void> {
+  const { MutationObserver } = sidebar.ownerDocument.defaultView as {
+    MutationObserver: new (
+      changed: () => void,
+    ) => { observe(node: unknown, options: object): void; disconnect(): void };
+  };
+  return new Promise(resolve => {
+    const end = () => {
+      observer.disconnect();
+      resolve();
+    };
+    let timer = setTimeout(end, milliseconds);
+    const observer = new MutationObserver(() => {
+      clearTimeout(timer);
+      timer = setTimeout(end, milliseconds);
+    });
+    observer.observe(sidebar, { subtree: true, childList: true, characterData: true });
+    setTimeout(end, 5 * milliseconds);
+  });
 }
 
 /** Does the same in a context menu that is already open. */
@@ -135,7 +171,7 @@ function menuEntry(page: Page, ...titles: readonly string[]): Locator {
 
 /** The titles in a row's context menu and its submenus. It is closed again. */
 export async function contextMenuTitles(row: Locator): Promise<string[]> {
-  await clickRow(row, { button: 'right' });
+  await openContextMenu(row);
   const labels = row.page().locator('.monaco-menu .action-label:not(.separator)');
   await labels.first().waitFor();
   const titles = (await labels.allTextContents()).map(title => title.trim());

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Page } from 'playwright-core';
@@ -60,6 +60,8 @@ export interface WorkbenchOptions {
   readonly isRestricted?: boolean;
   /** The folder of the extension. By default, the installed package. */
   readonly extension?: string;
+  /** The folder of a second extension, which runs in the same extension host. */
+  readonly otherExtension?: string;
   readonly size?: { readonly width: number; readonly height: number };
 }
 
@@ -105,6 +107,9 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
     await writeFiles(folder, options.workspaceFiles ?? {});
     const extensionsDirectory = join(directory, 'extensions');
     await linkExtension(extensionsDirectory, options.extension ?? (await installedPackage()));
+    if (options.otherExtension) {
+      await cp(options.otherExtension, join(extensionsDirectory, 'other'), { recursive: true });
+    }
     const serverDataDirectory = join(directory, 'server');
     let ownTheme = options.theme ?? 'dark';
     const server = await startVscodeServer({
