@@ -42,11 +42,23 @@ describe('the status bar', () => {
     const shown = () => [items[0]?.text, (items[0]?.backgroundColor as vscode.ThemeColor | undefined)?.id];
     try {
       selection.update('a)b');
-      const secrets = { source: 'watch', revision: 9n, count: 25, sampled: 25, plaintext: 9 } as const;
+      const secrets = {
+        source: 'watch',
+        revision: 9n,
+        registries: ['/registry'],
+        count: 25,
+        sampled: 25,
+        plaintext: 9,
+      } as const;
       facts.addSecrets('a)b', { ...secrets, at: Date.now() - 600_000, isLive: false });
       assert.match(shown()[0] ?? '', /plaintext \(10.min.+ago\)$/);
       facts.addSecrets('a)b', { ...secrets, at: Date.now() - 600_000, isLive: true });
       assert.deepEqual(shown(), ['$(error) production: 9 Secrets in plaintext', 'statusBarItem.errorBackground']);
+
+      const check = { ...secrets, source: 'health', at: Date.now(), isLive: false, plaintext: 12 } as const;
+      facts.addSecrets('a)b', { ...check, registries: ['/registry', '/east'] });
+      facts.addSecrets('a)b', { ...secrets, at: Date.now(), isLive: true, plaintext: 0 });
+      assert.match(shown()[0] ?? '', /12 Secrets/, 'A watch that lacks an API server is no all-clear.');
 
       const sentence = 'Found [a link](command:workbench.action.quit).';
       facts.keep(production.configuration, 'leftovers', { level: 'warning', sentence });

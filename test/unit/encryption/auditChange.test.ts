@@ -19,7 +19,16 @@ function watched(counts: Readonly<Record<string, number>>, rest: Partial<Secrets
     plaintext: counts.plaintext ?? 0,
     byEncryption: new Map(Object.entries(counts)),
   };
-  return { source: 'watch', revision: 11n, modRevision: 11n, at: 2000, isLive: true, ...figures, ...rest };
+  return {
+    source: 'watch',
+    revision: 11n,
+    modRevision: 11n,
+    at: 2000,
+    isLive: true,
+    registries: ['/registry'],
+    ...figures,
+    ...rest,
+  };
 }
 
 describe('readings of the Secrets', () => {

@@ -77,13 +77,12 @@ describe('the view of an audit', () => {
   it('counts the Secrets in plaintext, unless it was about other resources', async () => {
     const counted = async (...names: string[]) => {
       const registries = { found: ['/registry', '/other'], isComplete: true };
-      const prefixes = names.map(name => bytesFromText(`/registry/${name}/`));
-      const options = { registries, prefixes: [...prefixes, bytesFromText('/other/secrets/')] };
-      return (await auditObjects(reader, new AuditRows(), options)).plaintextSecrets;
+      const options = { registries, prefixes: names.map(name => bytesFromText(`${name}/`)) };
+      return (await auditObjects(reader, new AuditRows(), options)).plaintextSecrets?.length;
     };
-    assert.equal(await counted('configmaps', 'secrets'), 9);
-    assert.equal(await counted('secrets/none'), 0);
-    assert.equal(await counted('configmaps'), undefined);
+    assert.equal(await counted('/registry/configmaps', '/registry/secrets', '/other/secrets'), 9);
+    assert.equal(await counted('/other/secrets'), 0);
+    assert.equal(await counted('/registry/configmaps', '/unknown/secrets'), undefined);
   });
 
   it('is never good about something that was read in part', async () => {

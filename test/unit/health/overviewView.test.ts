@@ -29,6 +29,7 @@ const secretsWith = (plaintext: number): SecretsReading => ({
   revision: 9n,
   at: takenAt,
   isLive: true,
+  registries: ['/registry'],
   count: 9,
   sampled: 9,
   plaintext,

@@ -3,7 +3,7 @@ import { type AuditOptions, auditEncryption } from '#core/encryption/auditEncryp
 import type { AuditedObject, AuditReport } from '#core/encryption/auditReport';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
-import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, type Registries } from '#core/kubernetes/registryPath';
 import { atRestText, expectationOf, stateOf } from './atRestState';
 import type { AuditRows } from './auditRows';
 import type { VerdictContext } from './auditVerdict';
@@ -22,17 +22,21 @@ export interface AuditedObjects extends VerdictContext {
 export async function auditObjects(
   reader: KeyspaceReader,
   rows: AuditRows,
-  options: Omit<AuditOptions, 'prefixes'> & { readonly prefixes: readonly Uint8Array[] },
+  options: Omit<AuditOptions, 'prefixes'> & {
+    readonly prefixes: readonly Uint8Array[];
+    readonly registries?: Registries;
+  },
 ): Promise<AuditedObjects> {
   const { prefixes, configuration } = options;
   const context = { isExpected: expectationOf(configuration), hasConfiguration: configuration !== undefined };
-  const includesSecrets = prefixes.some(prefix => isOfSecrets(prefix, reader.etcdPrefixes));
+  const registries = [...(reader.etcdPrefixes ?? []), ...(options.registries?.found ?? [])];
+  const includesSecrets = prefixes.some(prefix => isOfSecrets(prefix, registries));
   const plaintextSecrets: string[] = [];
   const report = await auditEncryption(reader, {
     ...options,
     onObjects: objects => {
       for (const object of objects) {
-        if (includesSecrets && object.provider === 'plaintext' && isOfSecrets(object.key, reader.etcdPrefixes)) {
+        if (includesSecrets && object.provider === 'plaintext' && object.resource === 'secrets') {
           plaintextSecrets.push(latin1FromBytes(object.key));
         }
         rows.add(rowOf(object, context));

@@ -63,6 +63,8 @@ export interface SavedVerdict extends Pick<AuditView['verdict'], 'level' | 'sent
   readonly revision?: string | undefined;
   /** How many Secrets are plaintext. Absent if the audit did not include them. */
   readonly plaintextSecrets?: number | undefined;
+  /** See `SecretsReading`. */
+  readonly registries?: readonly string[] | undefined;
   /** The resources other than Secrets that have a problem, as a list for a sentence. */
   readonly otherProblems?: string | undefined;
   /** The result by resource, for comparison with the next audit. */

@@ -1,6 +1,7 @@
 /** What is kept of an audit, and how its page shows that the Secrets have changed since. */
 
 import * as l10n from '@vscode/l10n';
+import { startsWithBytes, textFromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { shortenedKey } from '#report/keyInput';
 import { andMore, firstNames, numberText } from '#report/messageText';
@@ -33,6 +34,7 @@ export function summarizeAudit(audit: CheckedAudit, { level, sentence }: Verdict
     at: record.startedAt.getTime(),
     revision: String(report.revision),
     plaintextSecrets: plaintextSecrets?.length,
+    registries: listRegistries(audit),
     otherProblems: firstNames([...new Set(others)], maxNamedResources, resourceText) || undefined,
     figures: figuresOf(report),
     configurationDigest: record.configuration?.digest,
@@ -40,7 +42,8 @@ export function summarizeAudit(audit: CheckedAudit, { level, sentence }: Verdict
 }
 
 /** Returns undefined if the audit has not included the Secrets. */
-export function readingOfAudit({ report, record, plaintextSecrets }: CheckedAudit): SecretsReading | undefined {
+export function readingOfAudit(audit: CheckedAudit): SecretsReading | undefined {
+  const { report, record, plaintextSecrets } = audit;
   const count = report.resources.find(({ resource }) => resource === 'secrets')?.total ?? 0;
   return (
     plaintextSecrets && {
@@ -48,12 +51,20 @@ export function readingOfAudit({ report, record, plaintextSecrets }: CheckedAudi
       revision: report.revision,
       at: record.startedAt.getTime(),
       isLive: false,
+      registries: listRegistries(audit),
       count,
       sampled: count,
       plaintext: plaintextSecrets.length,
       plaintextKeys: plaintextSecrets,
     }
   );
+}
+
+/** Returns the prefixes of the API servers in which an audit has read Secrets. */
+function listRegistries({ record, rows }: CheckedAudit): readonly string[] {
+  const secrets = rows.filter(({ resource }) => resource === 'secrets');
+  const used = record.prefixes.filter(prefix => secrets.some(({ key }) => startsWithBytes(key, prefix)));
+  return used.flatMap(prefix => /^(.*)\/secrets\/$/s.exec(textFromBytes(prefix) ?? '')?.[1] ?? []);
 }
 
 /**

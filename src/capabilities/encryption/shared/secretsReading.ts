@@ -10,6 +10,8 @@ export interface SecretsReading {
   readonly at: number;
   /** True while a watch keeps it current. */
   readonly isLive: boolean;
+  /** The prefixes of the API servers whose Secrets it counts, such as `/registry`. */
+  readonly registries: readonly string[];
   readonly count: number;
   /** The number of Secrets whose values were read. */
   readonly sampled: number;

@@ -33,7 +33,11 @@ export class SecretsWatch implements Disposable {
   private readonly live: LiveRows<Encryption>;
   private timer: NodeJS.Timeout | undefined;
   private pause = minPause;
+  private revision = 0n;
   private isDenied = false;
+  /** True until all keys of the current registries were read once. */
+  private isScopeNew = true;
+  private registries: readonly string[] = [];
 
   /** Reads nothing before {@link follow}. */
   constructor(private readonly options: SecretsWatchOptions) {
@@ -57,6 +61,8 @@ export class SecretsWatch implements Disposable {
   follow(registries: readonly string[]): void {
     const spans = registries.map(registry => prefixRange(bytesFromText(`${registry}/secrets/`)));
     if (!this.isDenied) {
+      this.isScopeNew ||= registries.join() !== this.registries.join();
+      this.registries = registries;
       this.live.follow({ spans: spans.sort((a, b) => compareBytes(a.key, b.key)), maxWatches });
     }
   }
@@ -88,14 +94,24 @@ export class SecretsWatch implements Disposable {
       this.isDenied = true;
       this.live.pause();
     }
-    // Without a revision, some keys were not read yet, and a count would be too low.
-    if (confirmedAt === undefined || (revision === 0n && freshness.kind !== 'stale')) {
+    this.isScopeNew &&= revision === 0n;
+    // Before that, a count would be too low.
+    if (confirmedAt === undefined || this.isScopeNew) {
       return;
     }
+    this.revision = laterRevision(this.revision, revision);
     const counted = countSecrets([...rows.values()], this.options.lastAudit());
     const isLive = freshness.kind === 'live' || freshness.kind === 'polled';
     const beyond = isPartial && { count: rows.size + 1, byEncryption: undefined };
-    this.options.onReading({ source: 'watch', revision, at: confirmedAt, isLive, ...counted, ...beyond });
+    this.options.onReading({
+      source: 'watch',
+      revision: this.revision,
+      at: confirmedAt,
+      isLive,
+      registries: this.registries,
+      ...counted,
+      ...beyond,
+    });
   }
 }
 

@@ -84,5 +84,6 @@ export function findSecretsReading(health: HealthOutcome): SecretsReading | unde
   const { takenAt, members, kubernetes } = health.facts;
   const { count, sampled, plaintext } = kubernetes.value.secrets;
   const revision = highestInStatuses(members, ({ header }) => header.revision);
-  return { source: 'health', revision, at: takenAt, isLive: false, count, sampled, plaintext };
+  const registries = kubernetes.value.prefixes.map(prefix => prefix.slice(0, -1));
+  return { source: 'health', revision, at: takenAt, isLive: false, registries, count, sampled, plaintext };
 }

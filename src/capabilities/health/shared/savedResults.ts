@@ -12,6 +12,7 @@ const maxText = 500;
 
 /** Clusters have about a hundred resources. */
 const maxFigures = 500;
+const maxRegistries = 100;
 
 function digits(value: unknown): value is string {
   return typeof value === 'string' && /^\d{1,19}$/.test(value);
@@ -33,6 +34,7 @@ const storedResults = list(
     /** Only for an audit: see `SavedVerdict`. */
     revision: optional(digits),
     plaintextSecrets: optional(count),
+    registries: optional(list(text(), maxRegistries)),
     otherProblems: optional(text(maxText)),
     figures: optional(list(isFigure, maxFigures)),
     configurationDigest: optional(text(maxText)),
@@ -70,6 +72,7 @@ export function withResult(stored: unknown, place: Place, subject: SavedSubject,
   const ofAudit = {
     revision,
     plaintextSecrets,
+    registries: result.registries?.slice(0, maxRegistries),
     otherProblems: result.otherProblems?.slice(0, maxText),
     figures: result.figures?.slice(0, maxFigures),
     configurationDigest,

@@ -36,6 +36,7 @@ interface Entry {
   secrets?: SecretsReading;
   /** The Secrets as the last audit has read them. */
   auditedSecrets?: SecretsReading;
+  registries?: readonly string[];
   health?: HealthOutcome;
   /** The report of the last health check that has reached the cluster. */
   lastReport?: HealthReport;
@@ -126,13 +127,29 @@ export class FactStore extends DisposableOwner {
     return this.entry(connectionId).secrets;
   }
 
+  /** Returns the prefixes of all API servers that a reading or the last audit has found. */
+  registries(connectionId: string): readonly string[] {
+    const configuration = this.connections.find(connectionId)?.configuration;
+    return (
+      this.entry(connectionId).registries ?? (configuration && this.kept(configuration).encryption?.registries) ?? []
+    );
+  }
+
   auditedSecrets(connectionId: string): SecretsReading | undefined {
     return this.entry(connectionId).auditedSecrets;
   }
 
   addSecrets(connectionId: string, reading: SecretsReading): void {
     const entry = this.entry(connectionId);
-    entry.secrets = chooseReading(entry.secrets, reading);
+    const isNarrower = (each: SecretsReading) =>
+      this.registries(connectionId).some(known => !each.registries.includes(known));
+    if (reading.source === 'watch' && isNarrower(reading)) {
+      // A check searches for API servers more thoroughly. The watch includes them with its next reading.
+      return;
+    }
+    entry.registries = [...new Set([...this.registries(connectionId), ...reading.registries])];
+    const known = entry.secrets?.source === 'watch' && isNarrower(entry.secrets) ? undefined : entry.secrets;
+    entry.secrets = chooseReading(known, reading);
     if (reading.source === 'audit') {
       entry.auditedSecrets = reading;
     }

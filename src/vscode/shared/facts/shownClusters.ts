@@ -45,7 +45,7 @@ export class ShownClusters extends DisposableOwner {
       connections.onDidChangeState(update),
       connections.onDidChangeCondition(update),
       onDidChangeSettings([settings.rowDetails], update),
-      facts.onDidChange(id => this.secrets.get(id)?.noteAudit()),
+      facts.onDidChange(id => this.secrets.get(id)?.noteChecks()),
     );
     update();
   }
@@ -97,6 +97,8 @@ class FollowedSecrets implements Disposable {
   private readonly search = new Poller({ work: signal => this.start(signal), pauseAfter: () => searchPause });
   private isWanted = false;
   private audit: unknown;
+  /** Undefined until the first search has ended. */
+  private registries: readonly string[] | undefined;
 
   constructor(
     readonly source: Source,
@@ -122,9 +124,13 @@ class FollowedSecrets implements Disposable {
     this.isWanted = isWanted;
   }
 
-  /** Counts again after a new audit, which has read the values that the watch has omitted. */
-  noteAudit(): void {
-    const audit = this.facts.auditedSecrets(this.source.configuration.id);
+  /** Includes the API servers that a check has found, and the values that an audit has read. */
+  noteChecks(): void {
+    const { id } = this.source.configuration;
+    if (this.isWanted && this.registries && this.facts.registries(id).some(each => !this.registries?.includes(each))) {
+      this.follow(this.registries);
+    }
+    const audit = this.facts.auditedSecrets(id);
     if (audit !== this.audit) {
       this.audit = audit;
       this.watch.update();
@@ -142,13 +148,20 @@ class FollowedSecrets implements Disposable {
     }
   }
 
+  private follow(found: readonly string[]): void {
+    this.registries = [...new Set([...this.facts.registries(this.source.configuration.id), ...found])];
+    if (this.registries.length > 0) {
+      this.search.stop();
+      this.watch.follow(this.registries);
+    }
+  }
+
   private async start(signal: AbortSignal): Promise<void> {
     try {
       const { listUsedRegistries } = await import('#capabilities/knownRegistries');
       const registries = await listUsedRegistries(this.source.reader);
-      if (!signal.aborted && registries.length > 0) {
-        this.search.stop();
-        this.watch.follow(registries);
+      if (!signal.aborted) {
+        this.follow(registries);
       }
     } catch (error) {
       if (!isOutage(error) && !signal.aborted) {
