@@ -77,7 +77,7 @@ describe('the texts about a cluster without Kubernetes', function () {
     assert.deepEqual(shown.slice(2), ['From the Oldest Revision', 'From a Revision…']);
   });
 
-  it('say in a watch when a key expires, and that it has expired', async () => {
+  it('say in a watch when a key expires, and that its lease has ended', async () => {
     const { store } = cluster;
     const lease = await store.leases.grant(600);
     const words = new LeaseWords(() => store);
@@ -85,7 +85,7 @@ describe('the texts about a cluster without Kubernetes', function () {
     assert.match((await words.wordsOf({ ...deletion, change: 'updated', lease })) ?? '', /^expires in 10 min/);
     assert.equal(await words.wordsOf(deletion), undefined);
     await store.leases.revoke(lease);
-    assert.equal(await words.wordsOf(deletion), 'expired');
+    assert.equal(await words.wordsOf(deletion), 'lease ended');
   });
 
   it('say after Undo that an expired key no longer exists', async () => {

@@ -91,7 +91,7 @@ describe('a command of the palette', function () {
         },
       });
       await closeUntilEnd(vscode.commands.executeCommand(commands.watch));
-      assert.deepEqual(offered, ['Writable', 'Frozen']);
+      assert.deepEqual(offered, ['Frozen', 'Writable'], 'The selected connection comes first.');
     } finally {
       await untilConnected('frozen');
       await untilConnected('production');

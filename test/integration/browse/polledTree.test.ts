@@ -29,6 +29,12 @@ describe('a polled tree, far from its cluster', function () {
 
   const put = (name: string) => near.put(bytesFromText(`/registry/${name}`), emptyBytes);
   const remove = (name: string) => near.delete(bytesFromText(`/registry/${name}`));
+  /** Puts the expanded rows into the state that they have after their count has changed once. */
+  const hideCounts = async () => {
+    for (const row of (await model.tree('a')).pathTo(pods)) {
+      Object.assign(row, { isCountHidden: true });
+    }
+  };
   const textOf = (row: TreeNode) => rowText(row) + ('deletedAt' in row && row.deletedAt ? ' (deleted)' : '');
 
   before(async () => {
@@ -115,14 +121,18 @@ describe('a polled tree, far from its cluster', function () {
     }
   });
 
-  it('draws a count only in a collapsed row, and only the parent of a new row', async () => {
+  it('draws an expanded row only for the first change of its count, and only the parent of a new row', async () => {
     await put('events/shop/f');
-    assert.deepEqual(await poll(), ['events ▸ 2']);
+    assert.deepEqual((await poll()).toSorted(), ['/registry ▸ 5', 'events ▸ 2']);
+    await put('events/shop/g');
+    assert.deepEqual(await poll(), ['events ▸ 3']);
+    await hideCounts();
     await put('pods/shop/b');
     assert.deepEqual(await poll(), ['shop ▸ 3']);
   });
 
   it('marks a deleted key in its place, until it is created again', async () => {
+    await hideCounts();
     await remove('pods/shop/a');
     assert.deepEqual(await poll(), ['a (deleted)']);
     assert.deepEqual(await poll(), []);
@@ -137,6 +147,7 @@ describe('a polled tree, far from its cluster', function () {
   });
 
   it('keeps a directory for its deleted rows', async () => {
+    await hideCounts();
     await Promise.all(['pods/shop/a', 'pods/shop/c'].map(remove));
     assert.deepEqual(await poll(), ['a (deleted)', 'c (deleted)']);
   });

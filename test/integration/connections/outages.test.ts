@@ -89,6 +89,7 @@ describe('a connection that is followed', function () {
           facts: {
             connectionId: id,
             endpoint: etcd.endpoints[0],
+            isQuorumLost: true,
             reachable: 1,
             voters: 3,
             unreachable: 'member2, member3',

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { healthCapability } from '#capabilities/health/checks/healthCapability';
 import type { HealthOutcome } from '#capabilities/health/checks/healthOutcome';
 import { overviewView } from '#capabilities/health/overview/overviewView';
+import { findSecretsReading } from '#capabilities/health/shared/clusterKnowledge';
 import { clusterSource } from '#capabilities/source';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
@@ -54,7 +55,7 @@ describe('the Overview of a real cluster', function () {
     const { consistency, valueSizes } = health.facts;
     assert.equal(consistency.problem?.facts.reason, 'notWanted');
     assert.equal(valueSizes?.value?.bytes, undefined);
-    const view = overviewView(knowledge({ health }));
+    const view = overviewView(knowledge({ health, secrets: findSecretsReading(health) }));
     assert.ok(view.facts.includes('707 keys'), view.facts.join());
     assert.deepEqual(
       tilesOf(view)

@@ -87,12 +87,15 @@ describe('a member that fails', function () {
   });
 
   it('paused: every call ends at its deadline', async () => {
-    const store = await open({ timeouts: { connect: 400, call: 300, range: 500 } });
+    // A call that times out gives up its connection, so each call needs a store that is still connected.
+    const options = { timeouts: { connect: 400, call: 300, range: 500 } };
+    const [store, writer, lister] = await Promise.all([open(options), open(options), open(options)]);
     memberOf(etcd).pause();
     const endpoint = etcd.endpoints[0];
     await rejectsWith(store.get(key), 'call.timeout', { endpoint, milliseconds: 300, outcome: undefined });
-    await rejectsWith(store.put(key, bytes('1')), 'call.timeout', { endpoint, milliseconds: 300, outcome: 'unknown' });
-    await rejectsWith(store.ranges([{ key }]), 'call.timeout', { endpoint, milliseconds: 500 });
+    await rejectsWith(writer.put(key, bytes('1')), 'call.timeout', { endpoint, milliseconds: 300, outcome: 'unknown' });
+    await rejectsWith(lister.ranges([{ key }]), 'call.timeout', { endpoint, milliseconds: 500 });
+    await rejectsWith(store.put(key, bytes('1')), 'connection.timeout', { endpoint, outcome: undefined });
     await rejectsWith(open({ timeouts: { connect: 400 } }), 'connection.timeout', { endpoint, stage: 'http2' });
     memberOf(etcd).resume();
     await store.get(key);
