@@ -44,6 +44,8 @@ interface Question {
   readonly varies?: 'numbers' | 'rows' | undefined;
   /** The title of a section that only the tab adds. */
   readonly extraSection?: string;
+  /** True if a terminal prints two headlines, of which a tab makes one. Only the first one is compared. */
+  readonly hasTwoHeadlines?: boolean;
 }
 
 const deployment = '/registry/deployments/analytics/collector';
@@ -58,7 +60,7 @@ const listQuestions = ({
   earlierRevision = '',
   isLive,
 }: Subject): { readonly [Name in CapabilityName]?: Question } => ({
-  health: { input: { thresholds: patience }, varies: 'numbers' },
+  health: { input: { thresholds: patience }, varies: 'numbers', hasTwoHeadlines: true },
   members: { input: { thresholds: patience }, varies: 'numbers' },
   load: { varies: 'rows' },
   // Without a limit, only a terminal lists all rows.
@@ -410,7 +412,17 @@ async function askWindow(
     assert.equal(shown.progress, undefined);
     return shown;
   });
-  return textOfReport(await withListAsTable(view));
+  return textOfReport(await withListAsTable(withWholeDetail(view)));
+}
+
+/** A tab shows the later sentences of a verdict at the end of the page. A terminal prints them below the headline. */
+function withWholeDetail(view: AnyReport): AnyReport {
+  const last = view.sections.at(-1);
+  if (last?.title !== 'About This Result') {
+    return view;
+  }
+  const detail = [view.verdict.detail, ...(last.text ?? [])].join(' ');
+  return { ...view, verdict: { ...view.verdict, detail }, sections: view.sections.slice(0, -1) };
 }
 
 function findCommand(title: string): CommandName | undefined {
@@ -440,7 +452,7 @@ const onlyForAgent = /(?<=at revision [\d,]+\.) It is .* old, by .*/g;
 const time = /(\d{4}-\d\d-\d\d[ T]|\w{3} \d+, \d{4}, )?\d\d:\d\d:\d\d( UTC|\.\d+Z)?|\b(\d{12,13}|\d{8}-\d{6})\b/g;
 
 /** Returns the verdict, the notice, and the lines below the titles of the sections. */
-function listLines(text: string, { varies, extraSection }: Question): readonly string[] {
+function listLines(text: string, { varies, extraSection, hasTwoHeadlines }: Question): readonly string[] {
   const [_header, verdict = '', ...sections] = text
     .replaceAll(nextSteps, '')
     .replaceAll(onlyInTab, '')
@@ -452,7 +464,7 @@ function listLines(text: string, { varies, extraSection }: Question): readonly s
     return title === extraSection || nextStepSections.includes(title) ? [] : lines;
   });
   const [headline = '', ...details] = verdict.split('\n');
-  return (varies === 'rows' ? [headline] : [headline, ...details, ...rows])
+  return (varies === 'rows' ? [headline] : [headline, ...(hasTwoHeadlines ? [] : details), ...rows])
     .map(line => line.replaceAll(time, 'TIME').replaceAll(/ +/g, ' ').trim())
     .map(line => (varies ? line.replaceAll(/([<≥] )?\d[\d.,]*/g, '#') : line))
     .filter(line => line !== '');

@@ -287,7 +287,13 @@ export class WatchSession {
         hasReportedProgress: () => reading.reportedRevision !== undefined,
         confirm,
       },
-      { range: { key, rangeEnd }, interval, isReplaying: newest - reachedRevision() > minReplayedRevisions, signal },
+      {
+        range: { key, rangeEnd },
+        interval,
+        createdRevision: newest,
+        isReplaying: newest - reachedRevision() > minReplayedRevisions,
+        signal,
+      },
     );
     const error = await verifier.run().catch((cause: unknown) => cause);
     if (!signal.aborted) {

@@ -29,6 +29,8 @@ export interface VerifierOptions {
   readonly range: KeyRange;
   /** Milliseconds between two comparisons. */
   readonly interval: number;
+  /** The revision of the member when it created the watch. */
+  readonly createdRevision: bigint;
   /** True if the stream begins far in the past, so that the server can be silent for long while it searches. */
   readonly isReplaying: boolean;
   readonly signal: AbortSignal;
@@ -69,13 +71,14 @@ export class WatchVerifier {
    */
   async run(): Promise<never> {
     const { cluster, stream } = this;
-    const { range, interval, signal } = this.options;
+    const { range, interval, createdRevision, signal } = this.options;
     for (let round = 0; ; round++) {
       // A proxy hides that a member has restarted, which is the usual occasion to check for a restore.
       const checksHistory = round > 0 && !stream.hasReportedProgress();
       const agreed = await readAgreedRevision(cluster, range.key, { maxAge: interval / 2, checksHistory });
       throwIfAborted(signal);
-      await this.catchUp(agreed.revision);
+      // A shared read can be older than the stream, whose start may still turn out to be compacted.
+      await this.catchUp(laterRevision(agreed.revision, createdRevision));
       this.isReplaying = false;
       stream.confirm(agreed.time);
       // All watches of a cluster then wake up together, and share the next read.
