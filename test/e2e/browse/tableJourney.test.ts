@@ -113,7 +113,8 @@ describe('the table as a browser', () => {
     assert.deepEqual(await selected.boundingBox(), place);
 
     await runCommand(page, 'File: New Untitled Text File');
-    await eventually('a hidden table to end its watch', async () => (await watchersOf(etcd)) === 0);
+    // The watch of the Secrets remains, because the etcd view is visible.
+    await eventually('a hidden table to end its watch', async () => (await watchersOf(etcd)) === 1);
     await runCommand(page, 'View: Close Editor');
     await eventually('the same place', async () => assert.deepEqual(await selected.boundingBox(), place));
   });

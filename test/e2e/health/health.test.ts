@@ -47,7 +47,7 @@ describe('checking the health of a cluster', () => {
     await etcd.members[2]?.kill();
     await runCommand(page, 'etcd: Run Health Check');
     await report().getByRole('heading', { name: memberDown }).last().waitFor();
-    assert.match((await report().locator('.verdict').first().textContent()) ?? '', /^Warning.*member3.*\d+ passed/s);
+    assert.match((await report().locator('.verdict').first().textContent()) ?? '', /^Warning.*member3 is down/s);
     await report().getByRole('button', { name: 'Diagnose' }).waitFor();
     assert.equal(await page.locator('.tab', { hasText: 'Health: production' }).count(), 1);
     await checkPage('health report');

@@ -42,7 +42,7 @@ describe('an outage', function () {
     await treeRow(page, 'no quorum').waitFor();
     await screenshot('outage');
     await runCommand(page, 'etcd: Run Health Check');
-    await clusterEntry(page, /quorum lost/).waitFor();
+    await clusterEntry(page, /no quorum/).waitFor();
   });
 
   it('ends without a click: in the tree, and in the status bar', async () => {
@@ -60,7 +60,7 @@ describe('an outage', function () {
     const { page, screenshot } = workbench();
     await chooseFromContextMenu(treeRow(page, 'production'), 'Disconnect');
     await connectionRow(page, 'disconnected').waitFor();
-    assert.match((await clusterEntry(page, /\d problems?/).textContent()) ?? '', /\((just now|\d+ \w+ ago)\)/);
+    await clusterEntry(page, /disconnected/).waitFor();
     await killTwo();
     await chooseFromContextMenu(treeRow(page, 'production'), 'Connect');
     await connectionRow(page, 'no quorum').waitFor({ timeout: timeToNotice });

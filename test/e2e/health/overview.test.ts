@@ -45,14 +45,10 @@ describe('the Overview of one of several clusters', () => {
 
   it('takes a change back', async () => {
     const { page } = workbench();
-    const keyCount = async () =>
-      Number((await overview().locator('.facts span', { hasText: /keys$/ }).innerText()).replace(/\D/g, ''));
-    const before = await keyCount();
-    assert.ok(before > 0);
     await chooseFromContextMenu(treeRow(page, 'banner'), 'Delete Key…');
     await pressDialogButton(page, 'Delete Key');
     await treeRow(page, 'banner').waitFor({ state: 'detached' });
-    await eventually('a new health check', async () => assert.equal(await keyCount(), before - 1));
+    await overview().getByText('You have changed keys since the last check.').waitFor();
     const undo = overview().getByRole('listitem').filter({ hasText: 'banner' }).getByRole('button', { name: 'Undo' });
     // A notification can cover it.
     await undo.press('Enter');
@@ -103,9 +99,7 @@ describe('the Overview of one of several clusters', () => {
     const { page, screenshot } = workbench();
     await Promise.all(etcd.members.slice(1).map(member => member.kill()));
     await overview().locator('.verdict-sentence', { hasText: 'Quorum is lost' }).waitFor();
-    await treeRow(page, 'All Clusters')
-      .getByText(/production: (no quorum|quorum lost)/)
-      .waitFor();
+    await treeRow(page, 'All Clusters').getByText('production: no quorum').waitFor();
     await screenshot('overview without a quorum');
     await page.setViewportSize({ width: 780, height: 1400 });
     await waitForFit(page, 480);
