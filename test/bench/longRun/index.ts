@@ -96,7 +96,13 @@ async function measure(extension: string, rate: number, seconds: number) {
 
 async function writeProbe(folder: string, heapFile: string): Promise<string> {
   const path = join(folder, 'probe');
-  const manifest = { name: 'probe', publisher: 'test', version: '1.0.0', engines: { vscode: '*' }, main: 'main.js' };
+  const manifest = {
+    name: 'probe',
+    publisher: 'test',
+    version: '1.0.0',
+    engines: { vscode: '^1.100.0' },
+    main: 'main.js',
+  };
   await mkdir(path);
   await writeFile(join(path, 'package.json'), JSON.stringify({ ...manifest, activationEvents: ['*'] }));
   await writeFile(join(path, 'main.js'), probe(heapFile));
