@@ -73,7 +73,8 @@ async function measure(extension: string, rate: number, seconds: number) {
     const delays: number[] = [];
     for (const end = Date.now() + seconds * 1000; Date.now() < end; await sleep(15_000)) {
       await rm(heapFile, { force: true });
-      const bytes = await eventually('the heap', async () => (await readFile(heapFile, 'utf8')) || assert.fail());
+      const readHeap = () => readFile(heapFile, 'utf8').catch(() => '');
+      const bytes = await eventually('the heap', async () => (await readHeap()) || assert.fail());
       heaps.push([Date.now() / 1000, Number(bytes)]);
       delays.push(await timeNewRow(page, store, `a-${delays.length}`));
     }
