@@ -130,6 +130,13 @@ describe('writes whose response is lost', function () {
     assert.deepEqual(await contents(), ['/one=2']);
   });
 
+  it('a new key is not sent again, because the first request could arrive after the key was consumed', async () => {
+    proxy.loseResponseTo(hasTwice('/job'), { isLost: true });
+    const error = await store.put(bytes('/job'), bytes('run'), { expectedModRevision: 0n }).catch(reason => reason);
+    assert.equal(error.facts?.outcome, 'unknown');
+    assert.deepEqual(await contents(), []);
+  });
+
   it('the write of another client in between is neither overwritten nor taken for ours', async () => {
     const expectedModRevision = await put('/one', '1');
     const options = { expectedModRevision, expectedValue: bytes('1') };

@@ -60,6 +60,8 @@ export class GuardedWrites {
           send: () => this.send(writes, options),
           find: () => find(options),
           isDone: ({ revision }) => revision !== undefined,
+          // A new key can be deleted at once, as a lock or an item of a queue is, and would then be created again.
+          canRecur: writes.length === 1 && writes[0]?.expectedModRevision === 0n,
         },
         { ...options, patience: this.patience },
       );

@@ -9,6 +9,8 @@ export interface RepeatableWrite<Result> {
   find(): Promise<Result | undefined>;
   /** Returns false for the result of a write that had no effect. Defaults to true. */
   isDone?(result: Result): boolean;
+  /** True if the state that it requires can return, so that a first attempt that arrives late could take effect too. */
+  readonly canRecur?: boolean;
 }
 
 export interface LostResponseOptions extends CallOptions {
@@ -22,12 +24,12 @@ const maxSends = 3;
 
 /**
  * Sends a write. If its response is lost, for example because the connection broke, reads back whether it was carried
- * out, and sends it again if it was not.
+ * out, and sends it again if it was not, unless it `canRecur`.
  * @throws the error of the lost response, with fact `outcome: 'unknown'`, if the cluster does not respond in time, or
  * if it no longer knows what happened.
  */
 export async function sendOnce<Result>(
-  { send, find, isDone = () => true }: RepeatableWrite<Result>,
+  { send, find, isDone = () => true, canRecur }: RepeatableWrite<Result>,
   { patience, signal }: LostResponseOptions,
 ): Promise<Result> {
   try {
@@ -42,6 +44,9 @@ export async function sendOnce<Result>(
         const found = await find();
         if (found !== undefined) {
           return found;
+        }
+        if (canRecur) {
+          break;
         }
         const result = await send();
         // The first one can arrive late, and is then the reason why the second has no effect.
@@ -58,6 +63,7 @@ export async function sendOnce<Result>(
         }
       }
     }
+    throw lost;
   }
 }
 
