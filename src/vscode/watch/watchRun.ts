@@ -188,6 +188,7 @@ export class WatchRun implements Disposable {
     let startRevision = firstRevisionOf(start);
     for (let moves = 0; ; moves++) {
       this.lastRevision ??= startRevision === undefined ? undefined : startRevision - 1n;
+      const reachedBefore = this.lastRevision;
       try {
         const { range } = this.options;
         const request = { ...range, previous: 'recent' as const, isVerified: true, signal, startRevision };
@@ -200,8 +201,11 @@ export class WatchRun implements Disposable {
         return;
       } catch (error) {
         const compactRevision = compactRevisionOf(error);
-        const mayMove = start.from === 'revision' ? start.isEstimate : start.from !== 'now';
-        if (!mayMove || compactRevision === undefined || moves >= maxMoves || signal.aborted) {
+        // Only the user can decide whether a later revision is of use in place of the one that was asked for.
+        const isChosen = start.from === 'revision' && !start.isEstimate && this.lastRevision === start.revision - 1n;
+        // Only attempts that were compacted right at their start count.
+        moves = this.lastRevision === reachedBefore ? moves : 0;
+        if (isChosen || compactRevision === undefined || moves >= maxMoves || signal.aborted) {
           throw error;
         }
         this.markGap(compactRevision);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
 import type { WatchOptions, WatchUpdate } from '#core/etcd/watchKeys';
 import { minCostlyRevisions } from '#core/keyspace/replayLimits';
@@ -112,15 +113,24 @@ describe('the run of a watch', () => {
     assert.equal(texts()[0], 'Gap: revisions 439 to 627 were compacted, so events can be missing');
   });
 
-  it('ends where a compaction overtook it, and goes on from the oldest left', async () => {
-    let isOver = false;
-    const { run, asked, texts } = watching(({ startRevision }) => {
-      const answer = isOver ? [live(90n), event(startRevision ?? 0n)] : [live(10n), event(11n), compacted(12n, 80n)];
-      isOver = true;
-      return answer;
-    });
+  it('marks a gap and continues whenever a compaction overtakes it', async () => {
+    const { run, asked, texts } = watching(({ startRevision = 11n }) =>
+      presentItems([
+        live(10n),
+        event(startRevision),
+        startRevision < 100n && compacted(startRevision + 1n, startRevision + 9n),
+      ]),
+    );
     await run.start({ from: 'now' });
-    assert.equal(run.state.kind, 'ended');
+    assert.equal(asked.at(-1), 101n);
+    assert.deepEqual(texts().slice(1, 3), ['11', 'Gap: revisions 12 to 20 were compacted, so events can be missing']);
+  });
+
+  it('ends if the chosen revision was compacted, and offers the oldest one', async () => {
+    const { run, asked, texts } = watching(({ startRevision }) =>
+      startRevision === 12n ? [compacted(12n, 80n)] : [live(90n), event(81n)],
+    );
+    await run.start({ from: 'revision', revision: 12n });
     const words = { now: 0, sentence: () => 'sentence', summary: () => 'compacted' };
     assert.deepEqual(stateView(run.state, words), {
       kind: 'ended',
@@ -129,9 +139,8 @@ describe('the run of a watch', () => {
       next: 'continueFromOldest',
     });
     await run.continue();
-    assert.deepEqual(asked, [undefined, 81n]);
-    assert.deepEqual(texts().slice(1), [
-      '11',
+    assert.deepEqual(asked, [12n, 81n]);
+    assert.deepEqual(texts(), [
       'The watch ended',
       'Gap: revisions 12 to 80 were compacted, so events can be missing',
       'Watching from revision 81 on http://a:2379',
