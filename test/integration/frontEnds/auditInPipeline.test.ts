@@ -109,7 +109,7 @@ describe('the audit in a pipeline', function () {
       assert.match(stdout, /No violation was found, but not everything could be checked\./);
       const empty = await run(['--policy', '{"secrets":[]}'], environment);
       assert.equal(empty.code, 1);
-      assert.match(textOf(empty), /No Secrets were found .* check that the API servers use this etcd/);
+      assert.match(textOf(empty), /No Kubernetes Secrets were found.* check that the API servers use this etcd/);
     }));
 
   it('says why the report was not written, and still ends with 1 after a violation', () =>

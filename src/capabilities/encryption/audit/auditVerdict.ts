@@ -51,7 +51,10 @@ export function verdictText(report: AuditReport, context: VerdictContext): Audit
   };
   if (lacksKubernetes(report)) {
     const sentence = l10n.t('No Kubernetes Secrets were found, so this audit does not apply.');
-    return { level: 'information', sentence, summary, detail: '', actions: [] };
+    const detail = l10n.t(
+      'If you expect some, check that the API servers use this etcd, and that the audit includes their prefix (--etcd-prefix).',
+    );
+    return { level: 'information', sentence, summary, detail, actions: [] };
   }
   const { severity } = report.verdict;
   const verdict: ReportView['verdict'] =
@@ -61,10 +64,10 @@ export function verdictText(report: AuditReport, context: VerdictContext): Audit
   return { ...wording, ...verdict, actions: actionsOf(proof, context) };
 }
 
-/** Returns true if the only finding is that there is no resource for Secrets, as in the etcd of an application. */
-function lacksKubernetes({ total, findings, isIncomplete }: AuditReport): boolean {
-  const isMissing = ({ code, resource, facts }: AuditReport['findings'][number]) =>
-    code === 'policyNotChecked' && resource === 'secrets' && facts?.isKnown === false;
+/** Returns true if the only finding is that no Secrets were found to check, as in the etcd of an application. */
+export function lacksKubernetes({ total, findings, isIncomplete }: AuditReport): boolean {
+  const isMissing = ({ code, resource }: AuditReport['findings'][number]) =>
+    code === 'policyNotChecked' && resource === 'secrets';
   const problems = findings.filter(({ severity }) => severity === 'critical' || severity === 'warning');
   return total === 0 && !isIncomplete && problems.length > 0 && problems.every(isMissing);
 }

@@ -99,7 +99,7 @@ export function withCurrentSecrets(
     ...view,
     verdict: judgeReading(reading, saved),
     verdictActions: [],
-    notice: [l10n.t('The Secrets have changed since this audit. Refresh to update its findings and lists.')],
+    notice: [l10n.t('The Secrets have changed since this audit. Refresh to audit them again.')],
     sections: presentItems([
       ...resourceBars({ resources: [{ name: 'secrets', segments: listSegments(reading) }, ...others] }),
       listNewPlaintext(reading, audit),

@@ -8,7 +8,7 @@ import {
 } from '#core/encryption/auditReport';
 import { numberText, shortened } from '#report/messageText';
 import { atRestText, encryptedState, plaintext } from './atRestState';
-import { type VerdictContext, verdictText } from './auditVerdict';
+import { lacksKubernetes, type VerdictContext, verdictText } from './auditVerdict';
 import {
   type AtRestState,
   type AuditView,
@@ -32,7 +32,7 @@ const maxSegments = 200;
 /** Returns the report as the panel shows it: the same figures, with text. */
 export function viewOfReport(report: AuditReport, context: AuditContext): AuditView {
   const verdict = verdictText(report, context);
-  const findings = report.findings.filter(finding => !isRepetition(finding, report));
+  const findings = lacksKubernetes(report) ? [] : report.findings.filter(finding => !isRepetition(finding, report));
   const namespaces = namespacesOf(report, context);
   const limits = presentItems([
     findings.length > maxFindings &&

@@ -15,6 +15,7 @@ import { isRecord } from '#core/base/collections';
 import type { Disposable } from '#core/base/disposable';
 import { commands } from '#manifest/commands';
 import type { ReportView } from '#report/reportView';
+import { unconfirmed } from '#report/verdict';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showFileDialog } from '../../shared/dialogs/fileDialog';
 import { saveReport } from '../../shared/dialogs/saveReport';
@@ -80,7 +81,12 @@ export class Audits implements Disposable {
     const secrets = this.facts.secrets(connectionId);
     const restored = audit.isRestored ? this.lastVerdict(connectionId) : undefined;
     const saved = answer ? summarizeAudit(answer.result, answer.report.verdict) : restored;
-    return saved && secrets ? withCurrentSecrets(view, saved, secrets, answer?.result) : view;
+    const current = saved && secrets ? withCurrentSecrets(view, saved, secrets, answer?.result) : view;
+    if (answer && this.services.connections.find(connectionId)?.state.kind === 'disconnected') {
+      const notice = [l10n.t('The connection was closed after this audit.')];
+      return { ...current, verdict: unconfirmed(current.verdict), notice };
+    }
+    return current;
   }
 
   /**
