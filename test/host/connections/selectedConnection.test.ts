@@ -4,7 +4,7 @@ import { commands } from '#manifest/commands';
 import { views } from '#manifest/ids';
 import { eventually } from '#test/support/eventually';
 import { scriptDialogs } from '../scriptedDialogs';
-import { treeView } from '../shownParts';
+import { treeView, waitForStatus } from '../shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 import { acceptUntilEnd, closeUntilEnd, quickPickOf } from './quickInput';
@@ -131,15 +131,22 @@ describe('a command of the palette', function () {
     }
   });
 
-  it('searches on the connection of the active tab, not on the one that is selected', async function () {
+  it('searches on the connection whose tab or row was selected last', async function () {
+    const assertSearchesOn = async (name: string) => {
+      const pick = await quickPickOf(this, commands.searchKeys);
+      assert.equal(pick.title, `Search Keys · ${name}`);
+      pick.hide();
+    };
+    await select('writable');
     await vscode.commands.executeCommand(commands.showDashboard, { connectionId: 'production' });
     await eventually('the tab of the members', () =>
       assert.equal(vscode.window.tabGroups.activeTabGroup.activeTab?.label, 'Members: Production'),
     );
+    await waitForStatus('Production');
+    await assertSearchesOn('Production');
     await select('frozen');
-    const pick = await quickPickOf(this, commands.searchKeys);
-    assert.equal(pick.title, 'Search Keys · Production');
-    pick.hide();
+    await waitForStatus('Frozen');
+    await assertSearchesOn('Frozen');
   });
 
   it('opens its page in the tab that has a page of the same kind about the same connection', async () => {

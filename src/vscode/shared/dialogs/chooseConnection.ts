@@ -30,8 +30,8 @@ interface ListQuestion extends ConnectionQuestion {
 }
 
 /**
- * Returns the connection for a command: that of the tree item it was called on, that of the active tab, the selected
- * one, or the one that the user picks. While a connection is open, a closed one is only offered, and only if it is
+ * Returns the connection for a command: that of the tree item it was called on, that of the active tab, unless the user
+ * has selected a different cluster since, the selected one, or the one that the user picks. While a connection is open, a closed one is only offered, and only if it is
  * selected. Returns undefined if the user closes the list.
  *
  * @throws EtcdscopeError `configuration.invalid` if the tree item's connection was removed.
@@ -50,9 +50,11 @@ export async function chooseConnection(
   );
   // Opening a file selects its row, so that selection says less than the editor.
   const selected = inTree && isFile(inTree) && inEditor && isOffered(inEditor) ? inEditor : inTree;
-  const implied =
-    connections.all.find(each => each.configuration.id === connectionOfActiveTab() && applies(each)) ??
-    (selected && isOffered(selected) ? selected : undefined);
+  const ofTab = connections.all.find(each => each.configuration.id === connectionOfActiveTab() && applies(each));
+  // The status bar names the cluster that the user has turned to last, so a command must not go to a different one.
+  const last = connections.find(services.selection.connectionId ?? '');
+  const isTabLeft = last !== undefined && last !== ofTab && !isFile(last);
+  const implied = (isTabLeft ? undefined : ofTab) ?? (selected && isOffered(selected) ? selected : undefined);
   // If the selected connection is closed, the only open one must not be taken in its place without a question.
   const selectedId = services.selection.targets()[0]?.connectionId;
   const isCandidate = (each: Connection) => isOffered(each) || (each.configuration.id === selectedId && applies(each));
