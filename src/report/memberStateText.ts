@@ -58,7 +58,7 @@ export function describeOutvoted(names: readonly string[]): string {
 export function describeCorruptAlarm(outvoted: readonly string[]): string {
   return outvoted.length > 0
     ? l10n.t('CORRUPT alarm: {0}', describeOutvoted(outvoted))
-    : l10n.t('CORRUPT alarm: the members disagree about the data');
+    : l10n.t('CORRUPT alarm: the members have disagreed about the data');
 }
 
 /** Returns which members serve nothing, and how many more can fail, without a period. */

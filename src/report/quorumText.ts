@@ -13,7 +13,7 @@ export function quorumText(facts: Omit<QuorumFacts, 'learners' | 'tolerance'>): 
   if (!isProven) {
     return notAsked > 0
       ? l10n.t(
-          'Linearizable reads fail: {reachable} of {voters} voting members reachable, {notAsked} not asked',
+          'Linearizable reads fail, and the quorum is unknown: {reachable} of {voters} voting members reachable, {notAsked} not asked',
           counts,
         )
       : l10n.t('Linearizable reads fail, although {reachable} of {voters} voting members are reachable', counts);

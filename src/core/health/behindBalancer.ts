@@ -5,9 +5,10 @@ import type { MemberFacts } from './healthFacts';
  * Corrects why members did not answer, if one was reached only through a load balancer. This machine is then outside
  * their network, and silence at their addresses proves nothing. Only a member that works, and is not connected to them,
  * shows that they are down.
+ * @param outsideEndpoint An endpoint that is known to lead into their network in a different way, such as a tunnel.
  */
-export function correctForBalancer(members: readonly MemberFacts[]): readonly MemberFacts[] {
-  const { endpoint } = members.find(({ isEndpointShared }) => isEndpointShared) ?? {};
+export function correctForBalancer(members: readonly MemberFacts[], outsideEndpoint?: string): readonly MemberFacts[] {
+  const endpoint = members.find(({ isEndpointShared }) => isEndpointShared)?.endpoint ?? outsideEndpoint;
   if (endpoint === undefined) {
     return members;
   }

@@ -119,6 +119,8 @@ class Survey {
   private readonly configured: readonly string[];
   private readonly standings: MemberStanding[] = [];
   private memberCount = 0;
+  /** An endpoint that leads to a member whose own addresses do not answer from this machine. */
+  private outsideEndpoint: string | undefined;
   /** The loopback URLs that several members advertise. */
   private repeatedUrls: ReadonlySet<string> = new Set();
   private first: FirstAnswers = { voters: 0, reachable: 0, size: 0 };
@@ -213,7 +215,23 @@ class Survey {
       };
       this.options.onAnswer?.(this.first);
     }
-    return this.describe(member, advertised, answer);
+    const [facts] = await Promise.all([this.describe(member, advertised, answer), this.checkNetwork(urls, answer)]);
+    return facts;
+  }
+
+  /**
+   * Finds out whether this machine is outside the network of a member that has no leader. The silence of the other
+   * members would otherwise count as a lost quorum.
+   * @param advertised The addresses of that member.
+   */
+  private async checkNetwork(advertised: readonly string[], answer: EndpointAnswer | undefined): Promise<void> {
+    const isLeaderless = answer?.status.value?.leader === 0n;
+    if (!isLeaderless || this.options.areEndpointsEnough || advertised.length === 0) {
+      return;
+    }
+    if (!(await this.firstAnswer(advertised, ({ memberId }) => memberId.value !== undefined))) {
+      this.outsideEndpoint = answer.url;
+    }
   }
 
   /** Returns the member's own answer: if possible from an address that leads only to it. */
@@ -402,7 +420,10 @@ class Survey {
   }
 
   private summary(memberList: Fact<readonly ClusterMember[]>, described: readonly MemberFacts[]): ClusterFacts {
-    const found = correctForBalancer(described.map(member => this.withLateEndpoints(member)));
+    const found = correctForBalancer(
+      described.map(member => this.withLateEndpoints(member)),
+      this.outsideEndpoint,
+    );
     const members = withSilentHosts(found, this.findUnmatched(found));
     const intermediaries = this.configured.flatMap(url => this.answers.at(url)?.intermediary ?? []);
     const leader = leaderOf(members);

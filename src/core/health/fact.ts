@@ -28,7 +28,7 @@ export type NotAskedReason =
   | 'sharedEndpoint'
   /** Other members advertise the same loopback address, and no host of the connection is the node of this one. */
   | 'ownNodeOnly'
-  /** The connection leads through a load balancer, and the addresses of the member do not answer from here. */
+  /** The connection leads through a load balancer or a tunnel, and the addresses of the member do not answer from here. */
   | 'behindBalancer'
   /** A gRPC proxy hides the member list. */
   | 'grpcProxy'

@@ -112,7 +112,7 @@ function notAskedTexts(): Readonly<Record<NotAskedReason, ProblemText>> {
     behindBalancer: {
       summary: l10n.t('not reachable from here'),
       sentence: l10n.t(
-        'This connection leads through a load balancer, and no address of the member answers from here. That does not mean that it is down. To check it, connect from inside its network, for example through ssh or kubectl.',
+        'This connection leads through a load balancer or a tunnel, and no address of the member answers from here. That does not mean that it is down. To check it, connect from inside its network, for example through ssh or kubectl.',
       ),
     },
     grpcProxy: {

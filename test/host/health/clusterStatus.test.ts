@@ -41,6 +41,7 @@ describe('the status bar', () => {
     const status = new ClusterStatus({ connections, selection }, facts);
     const shown = () => [items[0]?.text, (items[0]?.backgroundColor as vscode.ThemeColor | undefined)?.id];
     try {
+      selection.isViewVisible = true;
       selection.update('a)b');
       const secrets = {
         source: 'watch',
@@ -82,6 +83,9 @@ describe('the status bar', () => {
       production.state = { kind: 'disconnected' };
       changes.fire(production);
       assert.deepEqual(shown(), ['$(database) app: not checked', undefined]);
+      selection.isViewVisible = false;
+      selection.update();
+      assert.equal(shown()[0], '$(database) app: not checked (not live)');
       assert.equal(items.length, 1);
     } finally {
       status.dispose();

@@ -17,6 +17,7 @@ import {
   startProxy,
   withEtcd,
 } from '#test/support/etcd/index';
+import { cutOffMember } from '#test/support/etcd/troubledMember';
 import { assertIncludes, eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 
@@ -164,6 +165,21 @@ describe('the limits and ports of a server', function () {
       assert.equal(error.facts.limit, 65_536);
       assertIncludes(await answer(etcd.endpoints[0] ?? '', 'list', '/app/'), '/app/39/');
     }));
+
+  it('calls the quorum unknown if a tunnel leads to a member that is cut off', async () => {
+    const unreachable = await freePorts(3);
+    const advertise = ({ index }: { readonly index: number }) => `http://127.0.0.1:${unreachable[index]}`;
+    await withEtcd({ members: 3, hasPeerProxies: true, advertise }, async ({ etcd }) => {
+      await cutOffMember(etcd, 0);
+      for (const command of ['members', 'health']) {
+        await eventually('the member to lose its leader', async () => {
+          const text = await answer(etcd.endpoints[0] ?? '', command);
+          assert.match(text, /quorum is unknown/);
+          assert.doesNotMatch(text, /Quorum is lost/);
+        });
+      }
+    });
+  });
 
   it('reads metrics and probes where they are named, and only those of the right member', async () => {
     const [http] = await freePorts(1);

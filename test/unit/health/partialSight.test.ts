@@ -62,7 +62,7 @@ describe('the health report of a connection that reaches only a part of the clus
     const alone = memberFacts(1n, { linearizableRead: { problem: timeout } });
     const { check } = reportOf(three(alone, notAsked(2n), notAsked(3n)));
     assert.equal(check('quorum')?.status, 'critical');
-    assert.match(check('quorum')?.found ?? '', /^Linearizable reads fail: 1 of 3 /);
+    assert.match(check('quorum')?.found ?? '', /^Linearizable reads fail, and the quorum is unknown: 1 of 3 /);
     assert.match(check('quorum')?.advice.text ?? '', /Add their endpoints to this connection/);
   });
 

@@ -64,7 +64,10 @@ describe('the quorum in words', () => {
     });
 
     it('does not call the quorum lost while they may have one', () => {
-      assert.match(shown(false, unasked(2), unasked(3))?.sentence ?? '', /^Linearizable reads fail: 1 of 3 /);
+      assert.match(
+        shown(false, unasked(2), unasked(3))?.sentence ?? '',
+        /^Linearizable reads fail, and the quorum is unknown: 1 of 3 /,
+      );
       const lost = shown(false, unreachable(2), unreachable(3), unreachable(4), unasked(5));
       assert.equal(lost?.sentence, 'Quorum is lost: 1 of 5 voting members reachable, 3 needed.');
     });
@@ -189,7 +192,7 @@ describe('the quorum in words', () => {
     const full = answering(1, { alarms: alarms('NOSPACE') });
     assert.equal(headline(full, answering(2), answering(3)), 'bad: NOSPACE alarm: keys cannot be created or updated.');
     const both = answering(1, { alarms: alarms('NOSPACE', 'CORRUPT') });
-    assert.match(headline(both, answering(2), answering(3)), /^bad: CORRUPT alarm: the members disagree/);
+    assert.match(headline(both, answering(2), answering(3)), /^bad: CORRUPT alarm: the members have disagreed/);
     assert.match(headline(full, unreachable(2), unreachable(3)), /^bad: Quorum is lost/);
   });
 });

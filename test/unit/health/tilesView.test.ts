@@ -26,7 +26,7 @@ describe('the figures at a glance', () => {
     assert.deepEqual(tilesView(facts, 0, context)[0], {
       label: 'Leader',
       value: 'None',
-      detail: 'the members have not elected one',
+      detail: 'no member that answers has one',
       level: 'bad',
     });
   });

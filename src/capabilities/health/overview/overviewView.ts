@@ -8,14 +8,14 @@ import type { CheckId } from '#core/health/healthReport';
 import { about, type ButtonAbout, type PlainButton } from '#report/buttons';
 import { shortenedKey } from '#report/keyInput';
 import { kineSentence } from '#report/kineSentence';
-import { ageText, keysText, numberText } from '#report/messageText';
+import { ageText, numberText } from '#report/messageText';
 import type { ReportAction, ReportFinding, ReportLine, ReportSection, ReportView } from '#report/reportView';
 import { withoutPeriod } from '#report/sentences';
 import { goodIfSeen, joinVerdicts, type Verdict } from '#report/verdict';
 import { levelRanks } from '#report/verdictLevels';
 import { isSilence, silenceText } from '../../silenceText';
 import { describeArea } from '../checks/healthHeadlines';
-import { type HealthOutcome, storesKubernetes, takenAtOf } from '../checks/healthOutcome';
+import { storesKubernetes, takenAtOf } from '../checks/healthOutcome';
 import { type HealthButton, healthReport } from '../checks/healthReportView';
 import { clusterText, linkText } from '../checks/healthVerdict';
 import { type CheckView, checkViews } from '../checks/healthView';
@@ -69,7 +69,6 @@ export function overviewView(known: OverviewKnowledge): ReportView<OverviewButto
     facts: presentItems([
       state === 'kine' && 'kine',
       ...(facts ? clusterText(facts) : []),
-      ...keyCount(health),
       ...(health?.kind === 'examined' ? linkText(health.facts) : []),
       health && l10n.t('checked {0}', ageText(takenAtOf(health), now)),
     ]),
@@ -298,7 +297,13 @@ function workingVerdict({ health, wording, outdated }: ClusterKnowledge): Verdic
   const own = describeArea('operation', health, checkViews(health, wording));
   // As in `calmVerdict`, "works" does not claim that the members hold the same data.
   const isSeen = health.report.notChecked.every(id => id === 'hashKv' || areaOfCheck(id) === 'security');
-  return goodIfSeen(isSeen, { sentence: l10n.t('The cluster works'), detail: own.detail }, own);
+  // Below a finding about security, "No problem was found" would contradict the headline.
+  const partly = { ...own, sentence: l10n.t('Not all checks of its operation could be made') };
+  return goodIfSeen(
+    isSeen,
+    { sentence: l10n.t('The cluster works'), detail: own.detail },
+    own.level === 'information' ? partly : own,
+  );
 }
 
 /** Returns the problems: what threatens the service first, then by severity. */
@@ -359,11 +364,6 @@ function calmVerdict({ name, health, wording }: ClusterKnowledge): ReportView['v
     { sentence: l10n.t('The cluster works, and no check has found a problem'), detail },
     { level: 'information', sentence: l10n.t('No problem was found, but not everything could be checked'), detail },
   );
-}
-
-function keyCount(health: HealthOutcome | undefined): readonly string[] {
-  const count = health?.kind === 'examined' ? health.facts.valueSizes?.value?.count : undefined;
-  return count === undefined ? [] : [keysText(count)];
 }
 
 /** Returns the section with the writes of this window. Those of other clients are in History. */

@@ -14,11 +14,14 @@ import { StatusBarEntry } from '../dialogs/dialogs';
 import { appendPlainText } from '../dialogs/inertText';
 import type { Selection } from '../selection';
 import type { FactStore } from './factStore';
+import { isFollowed } from './shownClusters';
 
 /** How a connection is doing, in a few words. */
 export interface RankedCluster extends ClusterSummary {
   readonly connection: Connection;
   readonly name: string;
+  /** True if the cluster is connected, but nothing reads it, because none of its views is visible. */
+  readonly isPaused: boolean;
 }
 
 /** To the left of the items for the active document. */
@@ -76,7 +79,11 @@ export class ClusterStatus extends DisposableOwner {
     const { id, name } = connection.configuration;
     const summary = this.summaries.get(id) ?? summarizeCluster(this.facts.knowledge(connection));
     this.summaries.set(id, summary);
-    return { ...summary, connection, name };
+    const isPaused =
+      isCluster(connection) &&
+      connection.state.kind === 'connected' &&
+      !isFollowed(connection, this.services.selection);
+    return { ...summary, connection, name, isPaused };
   }
 
   private refresh(): void {
@@ -126,9 +133,10 @@ export class ClusterStatus extends DisposableOwner {
   }
 }
 
-function describe({ name, summary, readAt }: RankedCluster): string {
+function describe({ name, summary, readAt, isPaused }: RankedCluster): string {
   const isOld = readAt !== undefined && Date.now() - readAt > 2 * ageInterval;
-  return presentItems([`${shortened(name)}: ${shortened(summary)}`, isOld && `(${ageText(readAt)})`]).join(' ');
+  const caveats = presentItems([isOld && ageText(readAt), isPaused && l10n.t('not live')]).join(', ');
+  return presentItems([`${shortened(name)}: ${shortened(summary)}`, caveats !== '' && `(${caveats})`]).join(' ');
 }
 
 function allClusters(): vscode.Command {
@@ -161,6 +169,11 @@ function writeTooltip(
   };
   appendPlainText(tooltip.appendMarkdown('**'), describe(first)).appendMarkdown('**\n\n');
   appendList(first.problems);
+  if (first.isPaused) {
+    tooltip.appendMarkdown(
+      `\n${l10n.t('This is updated only while the etcd view or the tab of the cluster is visible.')}\n`,
+    );
+  }
   tooltip.appendMarkdown(`\n${commandLink(overview)}\n\n`);
   const open = others.filter(({ urgency }) => urgency !== 'closed');
   if (open.length > 0) {

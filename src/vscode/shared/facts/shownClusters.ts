@@ -53,8 +53,7 @@ export class ShownClusters extends DisposableOwner {
   private update(): void {
     const { connections } = this.services;
     const clusters = connections.all.filter(isCluster);
-    // The status bar shows a problem also while nothing else does, and must notice its end.
-    const followed = clusters.filter(connection => this.isShown(connection) || hasProblem(connection));
+    const followed = clusters.filter(connection => isFollowed(connection, this.services.selection));
     this.followed.set(new Set(followed.map(({ configuration }) => configuration.id)));
 
     for (const [id, secrets] of this.secrets) {
@@ -71,24 +70,29 @@ export class ShownClusters extends DisposableOwner {
   private followSecrets(connection: Connection): void {
     const { configuration, source } = connection;
     // Without details, the user has asked that no value is read in the background.
-    const isWanted = this.isShown(connection) && showsRowDetails();
+    const isWanted = isShown(connection, this.services.selection) && showsRowDetails();
     if (isWanted && source && !this.secrets.has(configuration.id)) {
       const secrets = new FollowedSecrets(source, this.facts, this.services.log);
       this.secrets.set(configuration.id, this.disposables.add(secrets));
     }
     this.secrets.get(configuration.id)?.setWanted(isWanted);
   }
-
-  private isShown({ configuration: { id } }: Connection): boolean {
-    return (
-      this.services.selection.isViewVisible ||
-      [...openTabs].some(tab => tab.connectionId === id && tab.hasStrip && tab.webviewPanel.visible)
-    );
-  }
 }
 
-function hasProblem({ condition }: Connection): boolean {
-  return Boolean(condition?.outage ?? condition?.alarm ?? condition?.cutOff ?? condition?.unreachable.length);
+function isShown({ configuration: { id } }: Connection, { isViewVisible }: Selection): boolean {
+  return (
+    isViewVisible || [...openTabs].some(tab => tab.connectionId === id && tab.hasStrip && tab.webviewPanel.visible)
+  );
+}
+
+/** Returns true if the members of a cluster are polled. */
+export function isFollowed(connection: Connection, selection: Selection): boolean {
+  const { condition } = connection;
+  // The status bar shows a problem also while nothing else does, and must notice its end.
+  const hasProblem = Boolean(
+    condition?.outage ?? condition?.alarm ?? condition?.cutOff ?? condition?.unreachable.length,
+  );
+  return hasProblem || isShown(connection, selection);
 }
 
 /** The watch of the Secrets on one open connection. */
