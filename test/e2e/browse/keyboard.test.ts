@@ -237,6 +237,7 @@ describe('an etcd without Kubernetes, by keyboard', () => {
       await put('/config/a', 'host: db\nport: 2\n');
       await put(longKey, '3');
       await row('line 2 "port: 1" → "port: 2"').waitFor();
+      await row('replicas').waitFor();
       const [start, end] = await row('replicas').locator('.cut-text > *').all();
       assert.equal(await end?.textContent(), '/replicas');
       assert.ok(await start?.evaluate(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth));

@@ -202,12 +202,14 @@ describe('the summaries of a cluster @slow', function () {
 
   it('stay on the Overview when it is refreshed', async () => {
     await openPage('health', 'Overview');
-    const countKeys = () => findNumber(shownReport()?.facts.join() ?? '', /(\d+) keys/);
-    await eventually('the count', () => countKeys() > 0);
+    await eventually('the Overview', () => shownReport()?.title === 'Facts');
     await setAlarm(false);
-    await Promise.all(Array.from({ length: 50 }, (_, index) => store.put(bytes(`/app/${index}`), bytes(''))));
+    // Only a check finds this.
+    await store.put(bytes('/registry/pods/default/broken'), bytes('no object'));
+    const finding = /decode/;
+    assert.doesNotMatch(JSON.stringify(shownReport()), finding);
     await pressButton('Check Again');
-    await eventually('the new count', () => countKeys() > 50);
+    await waitForReportText(finding);
     assert.equal(vscode.window.tabGroups.activeTabGroup.activeTab?.label, 'Overview: Facts');
   });
 });

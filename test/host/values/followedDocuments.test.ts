@@ -41,6 +41,8 @@ describe('documents whose keys other clients write', function () {
     });
     assert.equal(document.isDirty, false);
     await closeEditors();
+    // On a busy machine, the new connections can be revealed in the tree only now.
+    await vscode.commands.executeCommand('workbench.view.explorer');
     await eventually('the watch to end', async () => assert.equal(await watchersOf(cluster.etcd), 0));
   });
 
