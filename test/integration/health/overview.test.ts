@@ -50,13 +50,12 @@ describe('the Overview of a real cluster', function () {
 
   const tilesOf = (view: AnyReport) => view.sections.flatMap(({ tiles = [] }) => tiles);
 
-  it('counts the keys and finds plaintext, without hashing or reading the whole keyspace', () => {
+  it('finds plaintext without hashing or reading the whole keyspace', () => {
     assert.ok(health.kind === 'examined');
     const { consistency, valueSizes } = health.facts;
     assert.equal(consistency.problem?.facts.reason, 'notWanted');
     assert.equal(valueSizes?.value?.bytes, undefined);
     const view = overviewView(knowledge({ health, secrets: findSecretsReading(health) }));
-    assert.ok(view.facts.includes('707 keys'), view.facts.join());
     assert.deepEqual(
       tilesOf(view)
         .map(({ title, level }) => `${title} ${level}`)

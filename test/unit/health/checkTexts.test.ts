@@ -137,7 +137,7 @@ describe('the texts of the health checks', () => {
     assert.match(viewOf(different)?.advice.text ?? '', /Repair disarms the alarm/);
     assert.match(
       viewOf(memberFacts(2n, { hash: { problem: timeout } }))?.found ?? '',
-      /the members disagree about the data/,
+      /the members have disagreed about the data/,
     );
   });
 
