@@ -26,7 +26,7 @@ describe('the figures at a glance', () => {
     assert.deepEqual(tilesView(facts, 0, context)[0], {
       label: 'Leader',
       value: 'None',
-      detail: 'no member that answers has one',
+      detail: 'no reachable member reports a leader',
       level: 'bad',
     });
   });

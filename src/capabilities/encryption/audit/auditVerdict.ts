@@ -52,7 +52,7 @@ export function verdictText(report: AuditReport, context: VerdictContext): Audit
   if (lacksKubernetes(report)) {
     const sentence = l10n.t('No Kubernetes Secrets were found, so this audit does not apply.');
     const detail = l10n.t(
-      'If you expect some, check that the API servers use this etcd, and that the audit includes their prefix (--etcd-prefix).',
+      'If you expect Secrets here, check that the API servers use this etcd, and that the audit includes their prefix (--etcd-prefix).',
     );
     return { level: 'information', sentence, summary, detail, actions: [] };
   }

@@ -29,7 +29,7 @@ function leaderTile({ members, leader }: ClusterFacts, changes: number | undefin
   if (leader === undefined) {
     return answering.length === 0
       ? { label, value: '–', detail: unreportedText(members) }
-      : { label, value: l10n.t('None'), detail: l10n.t('no member that answers has one'), level: 'bad' };
+      : { label, value: l10n.t('None'), detail: l10n.t('no reachable member reports a leader'), level: 'bad' };
   }
   const member = members.find(({ id }) => id === leader);
   const term = highestInStatuses(members, ({ raftTerm }) => raftTerm);

@@ -298,7 +298,7 @@ function workingVerdict({ health, wording, outdated }: ClusterKnowledge): Verdic
   // As in `calmVerdict`, "works" does not claim that the members hold the same data.
   const isSeen = health.report.notChecked.every(id => id === 'hashKv' || areaOfCheck(id) === 'security');
   // Below a finding about security, "No problem was found" would contradict the headline.
-  const partly = { ...own, sentence: l10n.t('Not all checks of its operation could be made') };
+  const partly = { ...own, sentence: l10n.t('Some checks of whether the cluster works could not be run') };
   return goodIfSeen(
     isSeen,
     { sentence: l10n.t('The cluster works'), detail: own.detail },

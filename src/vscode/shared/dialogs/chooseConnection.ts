@@ -30,9 +30,10 @@ interface ListQuestion extends ConnectionQuestion {
 }
 
 /**
- * Returns the connection for a command: that of the tree item it was called on, that of the active tab, unless the user
- * has selected a different cluster since, the selected one, or the one that the user picks. While a connection is open, a closed one is only offered, and only if it is
- * selected. Returns undefined if the user closes the list.
+ * Returns the connection for a command: that of the tree item it was called on, that of the active tab, the selected
+ * one, or the one that the user picks. The active tab does not count if the user has selected a different cluster since.
+ * While a connection is open, a closed one is only offered, and only if it is selected. Returns undefined if the user
+ * closes the list.
  *
  * @throws EtcdscopeError `configuration.invalid` if the tree item's connection was removed.
  */

@@ -171,7 +171,7 @@ function writeTooltip(
   appendList(first.problems);
   if (first.isPaused) {
     tooltip.appendMarkdown(
-      `\n${l10n.t('This is updated only while the etcd view or the tab of the cluster is visible.')}\n`,
+      `\n${l10n.t('The status is updated only while the etcd view or the tab of the cluster is visible.')}\n`,
     );
   }
   tooltip.appendMarkdown(`\n${commandLink(overview)}\n\n`);
