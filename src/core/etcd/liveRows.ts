@@ -15,11 +15,11 @@ import { type KeyValue, laterRevision, noValue } from '../base/keyValue';
 import { pause } from '../base/timers';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
+import { type ListedKeys, readKeys, type ValueBudget } from '../keyspace/readKeys';
 import type { Span } from '../keyspace/spans';
 import { walkSpans } from '../keyspace/walkValues';
 import { followSpans } from './internal/live/followSpans';
-import { type ListedKeys, readKeys } from './internal/live/readKeys';
-import { isFatalToConnection, type ValueBudget, type Watchable, type WatchEvent } from './watchKeys';
+import { isFatalToConnection, type Watchable, type WatchEvent } from './watchKeys';
 
 export interface LiveRow<Cells> {
   /** The key in the notation of `keyText`. */

@@ -133,6 +133,3 @@ function rangeOf({ prefix, key, rangeEnd }: WatchKeysOptions): KeyRange {
 export function isFatalToConnection(error: unknown): boolean {
   return hasCode(error, 'cluster.replaced', 'connection.closed');
 }
-
-/** Returns true if the value of a key is still worth reading, after so many bytes of other values. */
-export type ValueBudget = (key: Uint8Array, bytesRead: number) => boolean;

@@ -8,9 +8,9 @@ import { yieldIfDue } from '../base/eventLoop';
 import { isBeforeRangeEnd, nextKey, prefixRange } from '../base/keyRange';
 import type { KeyValue, RangeRequest } from '../base/keyValue';
 import { freeMemory } from '../base/memory';
+import { PageSize } from './internal/pageSize';
 import { RevisionWalk } from './internal/revisionWalk';
 import type { KeyspaceReader } from './keyspaceReader';
-import { PageSize } from './pageSize';
 import type { Span } from './spans';
 import { cutSpan, disjointSpans } from './spans';
 

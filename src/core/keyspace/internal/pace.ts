@@ -1,4 +1,4 @@
-import { pageBytes } from '../pageSize';
+import { pageBytes } from './pageSize';
 
 /** Two keep a near server and this process busy at the same time. More only hide the time on a link. */
 const nearRequests = 2;

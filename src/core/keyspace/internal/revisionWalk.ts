@@ -4,10 +4,10 @@ import { nextKey } from '../../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { readRangesInBatches } from '../limitedReader';
-import { type PageSize, probePageSize } from '../pageSize';
 import { cutBetweenNames, type Span } from '../spans';
 import { checkCount, checkSameCount, readCounted } from './countedRead';
 import { Pace } from './pace';
+import { type PageSize, probePageSize } from './pageSize';
 import { SpanStream } from './spanStream';
 
 export interface WalkContext

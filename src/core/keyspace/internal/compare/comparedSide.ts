@@ -3,8 +3,8 @@ import { type ErrorFacts, EtcdscopeError, hasCode, throwIfAborted, throwIfUnexpe
 import { prefixRange } from '../../../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspaceReader';
-import { PageSize } from '../../pageSize';
 import { walkValues } from '../../walkValues';
+import { PageSize } from '../pageSize';
 
 /** One of the two sides. Its errors name the side in fact `side`. */
 export class ComparedSide implements KeyspaceReader {

@@ -1,10 +1,12 @@
-import { batchesOf, runsOf, sumOf } from '../../../base/collections';
-import { hasCode } from '../../../base/errors';
-import { nextKey } from '../../../base/keyRange';
-import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../../base/keyValue';
-import { type KeyspaceReader, multiRangeLimits } from '../../../keyspace/keyspaceReader';
-import { PageSize, probePageSize } from '../../../keyspace/pageSize';
-import type { ValueBudget } from '../../watchKeys';
+import { batchesOf, runsOf, sumOf } from '../base/collections';
+import { hasCode } from '../base/errors';
+import { nextKey } from '../base/keyRange';
+import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
+import { PageSize, probePageSize } from './internal/pageSize';
+import { type KeyspaceReader, multiRangeLimits } from './keyspaceReader';
+
+/** Returns true if the value of a key is still worth reading, after so many bytes of other values. */
+export type ValueBudget = (key: Uint8Array, bytesRead: number) => boolean;
 
 /** Keys that exist at a revision. */
 export interface ListedKeys {
