@@ -1,6 +1,6 @@
 import {
   Composer,
-  type CST,
+  CST,
   type Document,
   type DocumentOptions,
   Lexer,
@@ -28,6 +28,8 @@ export interface YamlOptions extends DocumentOptions, ParseOptions, SchemaOption
   readonly maxTokens?: number;
   /** Called with the offset of each line. */
   readonly onNewLine?: (offset: number) => void;
+  /** Called with the offsets at which each comment begins and ends. */
+  readonly onComment?: (start: number, end: number) => void;
 }
 
 /**
@@ -38,7 +40,7 @@ export interface YamlOptions extends DocumentOptions, ParseOptions, SchemaOption
  */
 export function readYamlDocuments(
   text: string,
-  { maxNesting, maxTokens, onNewLine, ...options }: YamlOptions,
+  { maxNesting, maxTokens, onNewLine, onComment, ...options }: YamlOptions,
 ): Document.Parsed[] {
   const composer = new Composer({ ...options, uniqueKeys: false });
   // A malicious text can have an error every two characters. Creating their stack traces, which are not used, would
@@ -47,7 +49,7 @@ export function readYamlDocuments(
   Error.stackTraceLimit = 0;
   try {
     return [
-      ...composer.compose(yamlTokens(text, { maxNesting, maxTokens, onNewLine }), true, text.length),
+      ...composer.compose(yamlTokens(text, { maxNesting, maxTokens, onNewLine, onComment }), true, text.length),
     ] as Document.Parsed[];
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
@@ -61,16 +63,22 @@ export function readYamlDocuments(
  */
 function yamlTokens(
   text: string,
-  { maxNesting, maxTokens = Infinity, onNewLine }: Pick<YamlOptions, 'maxNesting' | 'maxTokens' | 'onNewLine'>,
+  { maxNesting, maxTokens = Infinity, onNewLine, onComment }: YamlOptions,
 ): readonly CST.Token[] {
   const parser = new Parser(onNewLine);
   onNewLine?.(0);
   const tokens: CST.Token[] = [];
   let read = 0;
+  let isInScalar = false;
   for (const lexeme of new Lexer().lex(text)) {
     if (++read > maxTokens) {
       throw new RangeError('too many tokens');
     }
+    if (!isInScalar && lexeme.startsWith('#')) {
+      onComment?.(parser.offset, parser.offset + lexeme.length);
+    }
+    // The lexer announces each scalar without quotes, and a block of text can begin with "#".
+    isInScalar = lexeme === CST.SCALAR;
     for (const token of parser.next(lexeme)) {
       tokens.push(token);
     }

@@ -22,6 +22,10 @@ export class SecretCopies {
     return [...this.byStart.values()].flat();
   }
 
+  get size(): number {
+    return this.count;
+  }
+
   get isEmpty(): boolean {
     return this.count === 0;
   }

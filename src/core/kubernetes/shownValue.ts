@@ -13,6 +13,15 @@ import { containsSecretObject, isSecretByName } from './secretObjects';
 /** Maximum length of a value in a one-line summary, in characters. */
 const maxShown = 80;
 
+/** Replaces a secret. With a number or a fingerprint before its bracket, it shows which secrets are equal. */
+export const hiddenMark = '(hidden)';
+const anyHiddenMark = /\(hidden(?: [\da-f]{1,12})?\)/;
+
+/** Returns true if a part of a text has been replaced because it is secret. */
+export function hasHiddenMark(text: string): boolean {
+  return anyHiddenMark.test(text);
+}
+
 /** Text that is unambiguous without quotes. */
 const bareText = /^[\p{L}\p{N}_/.][\w./:@+=-]*$/u;
 const ambiguousText = /^(?:true|false|null|\d+(?:\.\d+)?)$/;
@@ -32,7 +41,9 @@ export function shownValue(value: JsonValue | undefined): string | undefined {
     case 'undefined':
       return undefined;
     case 'string':
-      return value.length > maxShown || holdsCredential(value) || isSecretMessage(value) ? undefined : shownText(value);
+      return value.length > maxShown || hasHiddenMark(value) || holdsCredential(value) || isSecretMessage(value)
+        ? undefined
+        : shownText(value);
     case 'object':
       return value === null ? 'null' : shownIfEmpty(value);
     default:
@@ -75,7 +86,7 @@ export function shownMessage(message: string, secrets: readonly string[]): strin
 }
 
 /** Any short text can be the message of an Event or a condition. */
-function isSecretMessage(text: string): boolean {
+export function isSecretMessage(text: string): boolean {
   return /[:={]|\s/.test(text) && hideCredentials(text, { keepsOpaque: true }) !== text;
 }
 

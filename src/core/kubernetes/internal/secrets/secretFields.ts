@@ -24,13 +24,25 @@ const pairedValue = /^(?:val|values?|default|content|\w{1,40}Value)$/i;
 /** Returns true if the value of a field is secret, whatever it contains. */
 export function isSecretField(object: JsonObject, name: string, isKubernetes: boolean): boolean {
   const field = object[name];
-  const marks = (text: string) => isSecretName(text) && !(typeof field === 'string' && refersToSecret(text, field));
+  const marks = (text: string) => isSecretName(text) && !describesSecret(text, field);
   if (marks(name)) {
     const isNamed = references.test(name) && (typeof field !== 'string' || name !== 'serviceAccountToken');
     return !(isKubernetes && (isNamed || isReference(name, field)));
   }
   const names = pairedValue.test(name) ? firstNames(object) : [];
   return names.some(each => pairedName.test(each) && typeof object[each] === 'string' && marks(object[each]));
+}
+
+/**
+ * Returns true if a field is secret because of the name of its parent: `key` within `api`, which a properties file
+ * writes as `api.key`.
+ */
+export function isSecretWithParent(parent: string, name: string): boolean {
+  return /^(?:key|code)s?$/i.test(name) && isSecretName(`${parent}.${name}`);
+}
+
+function describesSecret(name: string, field: JsonValue | undefined): boolean {
+  return (typeof field === 'string' || typeof field === 'number') && refersToSecret(name, String(field));
 }
 
 /** A larger object is no pair. */
