@@ -22,11 +22,12 @@ export function changeWords({ change, kind }: DescribedChange, isShort = false):
 
 /** Returns a change without the status and the counters that have changed along with other fields. */
 export function withoutCompanions(change: ValueChange): ValueChange {
-  const fields = change.what === 'fields' ? change.fields.filter(({ path }) => !isCompanion(path)) : [];
+  if (change.what !== 'fields' || change.isPlain) {
+    return change;
+  }
+  const fields = change.fields.filter(({ path }) => !isCompanion(path));
   // The other fields come first, so the omitted ones are companions too if one is listed.
-  return change.what === 'fields' && fields.length > 0 && fields.length < change.fields.length
-    ? { ...change, fields, omitted: 0 }
-    : change;
+  return fields.length > 0 && fields.length < change.fields.length ? { ...change, fields, omitted: 0 } : change;
 }
 
 /** Returns the text for an event whose previous value could not be read. */
@@ -42,6 +43,9 @@ function wordsOf(change: ValueChange, kind: string | undefined): string {
       }
       return kind === undefined ? '' : l10n.t('new {kind}', { kind: nameText(kind) });
     case 'deleted':
+      if (change.text !== undefined) {
+        return l10n.t('last value: {0}', change.text);
+      }
       return kind === undefined ? '' : l10n.t('{kind} deleted', { kind: nameText(kind) });
     case 'same':
       return l10n.t('written without changes');
@@ -52,7 +56,7 @@ function wordsOf(change: ValueChange, kind: string | undefined): string {
     case 'encrypted':
       return encryptedText(change);
     case 'bytes':
-      return l10n.t('new value');
+      return change.text === undefined ? l10n.t('new value') : l10n.t('new value: {0}', change.text);
   }
 }
 

@@ -97,7 +97,7 @@ function detailsOf(
     return { size, ...(origin && { origin }) };
   }
   const stored = { key, after: after.stored, ...(before && { before: before.stored }) };
-  const change = describe(stored, etcdPrefixes, { max: maxFields, showsNewText: true });
+  const change = describe(stored, etcdPrefixes, { max: maxFields, showsValue: true });
   const isDecrypted = [before, after].some(value => value && value.plaintext !== value.stored);
   const decrypted = { key, after: after.plaintext, ...(before && { before: before.plaintext }) };
   return { size, ...(isDecrypted ? describeDecryptedChange(change, decrypted, maxFields, etcdPrefixes) : change) };

@@ -106,6 +106,7 @@ export function isStatusRow(row: RevisionRow): boolean {
     !followsGap(row) &&
     !isRecreated(row) &&
     change?.what === 'fields' &&
+    !change.isPlain &&
     change.fields.every(({ path }) => isCompanion(path))
   );
 }

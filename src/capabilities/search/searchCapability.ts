@@ -254,7 +254,7 @@ function describeHiddenCount({ count }: KeyGroup): string {
 function hiddenSection({ count, first }: KeyGroup): ReportSection {
   const sentences = presentItems([
     l10n.t(
-      'Secrets, binary values and files that mention a secret are hidden from agents. These keys may or may not contain a match. A person can search them with etcdscope search.',
+      'Secrets, secret fields, binary values and free text that mentions a secret are hidden from agents. These keys may or may not contain a match. A person can search them with etcdscope search.',
     ),
     first.length < count &&
       l10n.t(

@@ -1,12 +1,16 @@
 /** Describes the difference between two values. */
 
-import { equalBytes } from '../base/bytes';
+import { bytesFromText, equalBytes } from '../base/bytes';
 import type { AtRestNames } from './atRestLabel';
 import type { DecodedValue } from './decodedValue';
-import type { FieldChanges } from './fieldChanges';
+import { decodeValue } from './decodeValue';
+import type { ComparedObjects, FieldChanges } from './fieldChanges';
 import { findFieldChanges } from './fieldChanges';
+import { findPlainChanges } from './internal/fields/comparePlainValues';
+import { maxReadAtOnce } from './internal/fields/configurationFile';
 import { changedLines, hasLines, withoutLastBreaks } from './internal/lineChanges';
 import type { JsonObject } from './json';
+import { maskValue } from './maskValue';
 import type { EtcdPrefixes } from './registryPath';
 import { describeRegistryKey } from './registryPath';
 import { isSecretPath } from './secretNames';
@@ -14,6 +18,7 @@ import { isSecretByName, isSecretObject } from './secretObjects';
 import type { ChangePath } from './shownValue';
 import { shownPair, wholeObject } from './shownValue';
 import { decodeContent } from './unpackValue';
+import { valueLine } from './valueLine';
 import type { WriteOrigin } from './writeOrigin';
 import { managedFieldsEntries, newest, ownsField, writeOrigin } from './writeOrigin';
 
@@ -34,23 +39,24 @@ export interface ChangedValue {
 
 /** What a write did. The UI layer puts it into words. */
 export type ValueChange =
-  | { readonly what: 'created'; readonly text?: string }
-  | { readonly what: 'deleted' }
+  /** `text` is the start of the new or of the last value, without its secrets: see `DescribeOptions.showsValue`. */
+  | { readonly what: 'created' | 'deleted'; readonly text?: string }
   /** Written again with the same bytes. */
   | { readonly what: 'same' }
   /**
-   * Both values are objects or multi-line texts. Changed lines of a text are fields without a path. There are no fields
-   * if only ignored ones changed, such as managedFields.
+   * Both values have fields, or are multi-line texts. Changed lines of a text are fields without a path. There are no
+   * fields if only ignored ones changed, such as managedFields. `isPlain` is set unless the value is a Kubernetes object.
    */
-  | ({ readonly what: 'fields' } & FieldChanges)
+  | ({ readonly what: 'fields'; readonly isPlain?: true } & FieldChanges)
   /** Both values are short texts. */
   | { readonly what: 'text'; readonly before: string; readonly after: string }
   /** Encrypted at rest before the write, after it or both, so the content cannot be compared. */
   | { readonly what: 'encrypted'; readonly before?: AtRestNames; readonly after?: AtRestNames }
   /**
    * The bytes differ, and there are no details: the values are not objects, are secret, or are too large to compare.
+   * `text` is the start of the new value.
    */
-  | { readonly what: 'bytes' };
+  | { readonly what: 'bytes'; readonly text?: string };
 
 /** What one write changed in a value, and who wrote it. */
 export interface DescribedChange {
@@ -71,8 +77,8 @@ export interface DescribeOptions {
    * Sets `FieldChange.manager`. Used between two states that are many writes apart, where the last writer says nothing.
    */
   readonly namesManagers?: boolean;
-  /** Adds the value of a new key, if it is a short text. */
-  readonly showsNewText?: boolean;
+  /** Adds the start of the value of an application's key that was created, deleted or replaced as a whole. */
+  readonly showsValue?: boolean;
 }
 
 /**
@@ -91,10 +97,13 @@ export function describeChange(
   options: DescribeOptions = {},
 ): DescribedChange {
   const decoded = { before: decodeBounded(key, before, etcdPrefixes), after: decodeBounded(key, after, etcdPrefixes) };
-  const { kind } = decoded.after ?? decoded.before ?? {};
+  const { apiVersion, kind } = decoded.after ?? decoded.before ?? {};
   const origin = writeOrigin({ ...decoded, isNew: before === undefined });
+  const change = findChange({ key, before, after }, decoded, options, etcdPrefixes);
+  const isObject = (apiVersion && kind) || describeRegistryKey(key, etcdPrefixes);
+  const showsValue = options.showsValue && !options.hidesValues && !isObject;
   return {
-    change: changeOf({ key, before, after }, decoded, options, etcdPrefixes),
+    change: showsValue ? addValue(change, { key, before, after }, etcdPrefixes) : change,
     ...(kind !== undefined && { kind }),
     ...(origin && { origin }),
   };
@@ -131,18 +140,21 @@ interface DecodedPair {
   readonly after: DecodedValue | undefined;
 }
 
-function changeOf(
+function addValue(change: ValueChange, { key, before, after }: ChangedValue, etcdPrefixes: EtcdPrefixes): ValueChange {
+  const value = after ?? before;
+  if (!value || (change.what !== 'created' && change.what !== 'deleted' && change.what !== 'bytes')) {
+    return change;
+  }
+  const text = valueLine(maskValue(key, value, etcdPrefixes));
+  return text === undefined ? change : { ...change, text: text || '""' };
+}
+
+function findChange(
   { key, before, after }: ChangedValue,
   decoded: DecodedPair,
-  { max = 20, hidesValues = false, namesManagers, showsNewText }: DescribeOptions,
+  options: DescribeOptions,
   etcdPrefixes: EtcdPrefixes,
 ): ValueChange {
-  if (showsNewText && !hidesValues && before === undefined && after !== undefined) {
-    const isSecret =
-      isSecretPath(key) || isSecretByName(key, etcdPrefixes, after) || describeRegistryKey(key, etcdPrefixes);
-    const { after: text } = isSecret ? {} : shownPair(undefined, textOf(decoded.after)?.replace(/\r?\n$/, ''));
-    return { what: 'created', ...(text !== undefined && { text }) };
-  }
   if (before === undefined || after === undefined) {
     return { what: after === undefined ? 'deleted' : 'created' };
   }
@@ -156,41 +168,97 @@ function changeOf(
       ...(decoded.after?.atRest && { after: decoded.after.atRest }),
     };
   }
-  const registryKey = describeRegistryKey(key, etcdPrefixes);
-  const hasTellingKey = isSecretPath(key);
-  const isSecret =
-    hidesValues ||
-    hasTellingKey ||
-    registryKey?.what === 'secret' ||
-    isSecretObject(decoded.before ?? {}) ||
-    isSecretObject(decoded.after ?? {});
   // Even the names of its fields can be secret. The registry's keys only name objects, such as a Pod called
   // "token-7d9f".
-  if ([before, after].some(value => isSecretByName(key, etcdPrefixes, value))) {
+  if (!decoded.before || !decoded.after || [before, after].some(value => isSecretByName(key, etcdPrefixes, value))) {
     return { what: 'bytes' };
   }
-  const objects = { before: wholeObject(decoded.before), after: wholeObject(decoded.after) };
-  if (objects.before && objects.after) {
-    const { fields, omitted, places } = findFieldChanges({
-      before: objects.before,
-      after: objects.after,
-      isSecret,
-      hidesAll: hidesValues,
-      max,
-    });
-    const current = objects.after;
-    const named = fields.map((field, index) => {
-      const place = namesManagers && !hidesValues ? places[index] : undefined;
-      const manager = place && place.what !== 'removed' ? managerOf(current, place.path) : undefined;
-      return manager === undefined ? field : { ...field, manager };
-    });
-    return { what: 'fields', fields: named, omitted };
+  const registryKey = describeRegistryKey(key, etcdPrefixes);
+  const isSecret =
+    options.hidesValues ||
+    isSecretPath(key) ||
+    registryKey?.what === 'secret' ||
+    isSecretObject(decoded.before) ||
+    isSecretObject(decoded.after);
+  const isPlain = !registryKey && [decoded.before, decoded.after].every(({ apiVersion, kind }) => !apiVersion || !kind);
+  const comparison = { ...options, key, before: decoded.before, after: decoded.after, isSecret, isPlain };
+  return comparePlainValues(comparison) ?? compareObjects(comparison) ?? compareTexts(comparison);
+}
+
+interface Comparison extends DescribeOptions {
+  readonly key: Uint8Array;
+  readonly before: DecodedValue;
+  readonly after: DecodedValue;
+  readonly isSecret: boolean;
+  /** True unless the values are Kubernetes objects. */
+  readonly isPlain: boolean;
+}
+
+const defaultMax = 20;
+
+function comparePlainValues({
+  key,
+  before,
+  after,
+  isSecret,
+  isPlain,
+  max = defaultMax,
+}: Comparison): ValueChange | undefined {
+  const areSingleLines = [before, after].every(({ object, text = '' }) => object === undefined && !hasLines(text));
+  const changes = isPlain && !isSecret && !areSingleLines ? findPlainChanges(key, before, after, max) : undefined;
+  // If only the layout of a file has changed, its lines say more.
+  return changes && (changes.fields.length > 0 || after.object !== undefined)
+    ? { what: 'fields', ...changes, isPlain: true }
+    : undefined;
+}
+
+function compareObjects(comparison: Comparison): ValueChange | undefined {
+  const { key, isSecret, isPlain, hidesValues = false, namesManagers, max = defaultMax } = comparison;
+  const before = wholeObject(comparison.before);
+  const after = wholeObject(comparison.after);
+  if (!before || !after) {
+    return undefined;
   }
-  const texts = { before: textOf(decoded.before), after: textOf(decoded.after) };
+  const { fields, omitted, places } = findFieldChanges({
+    before,
+    after,
+    isSecret,
+    isPlain,
+    hidesAll: hidesValues,
+    compareTexts: createFileComparer(key, max),
+    max,
+  });
+  const named = fields.map((field, index) => {
+    const place = namesManagers && !hidesValues ? places[index] : undefined;
+    const manager = place && place.what !== 'removed' ? managerOf(after, place.path) : undefined;
+    return manager === undefined ? field : { ...field, manager };
+  });
+  return { what: 'fields', fields: named, omitted, ...(isPlain && { isPlain }) };
+}
+
+/** An object can have thousands of changed texts. Those after this many are compared by lines. */
+const maxComparedFiles = 8;
+
+/** Returns a function that compares the configuration files within one object. */
+function createFileComparer(key: Uint8Array, max: number): ComparedObjects['compareTexts'] {
+  let files = 0;
+  let characters = 0;
+  const decode = (text: string) => decodeValue(key, bytesFromText(text));
+  return (before, after) => {
+    characters += Math.max(before.length, after.length);
+    return ++files <= maxComparedFiles && characters <= maxReadAtOnce
+      ? findPlainChanges(key, decode(before), decode(after), max)
+      : undefined;
+  };
+}
+
+function compareTexts({ isSecret, max = defaultMax, ...decoded }: Comparison): ValueChange {
+  const before = textOf(decoded.before);
+  const after = textOf(decoded.after);
   // The same text can be packed in different bytes.
-  return isSecret || texts.before === undefined || texts.after === undefined || texts.before === texts.after
+  return isSecret || before === undefined || after === undefined || before === after
     ? { what: 'bytes' }
-    : textChange(texts.before, texts.after, max);
+    : textChange(before, after, max);
 }
 
 function textChange(before: string, after: string, max: number): ValueChange {

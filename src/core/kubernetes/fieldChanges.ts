@@ -27,8 +27,16 @@ export interface ComparedFields extends FieldChanges {
 }
 
 export interface ComparedObjects {
-  readonly before: JsonObject;
-  readonly after: JsonObject;
+  /** Objects, or lists. */
+  readonly before: JsonValue;
+  readonly after: JsonValue;
+  /** True for the value of an application, in which `status` and `metadata` are fields like any other. */
+  readonly isPlain?: boolean;
+  /**
+   * Compares two strings of several lines by their own fields, such as the entries of a ConfigMap. If it is absent or
+   * returns undefined, they are compared by lines.
+   */
+  readonly compareTexts?: ((before: string, after: string) => FieldChanges | undefined) | undefined;
   /** True if the object is a Secret, whose data must not be shown. */
   readonly isSecret: boolean;
   /** True if no value may be shown, not even as the name of a list element. */
@@ -54,9 +62,11 @@ const maxListsAround = 1;
 interface FoundChange extends FieldChange {
   readonly parts: Path;
   readonly rank: number;
+  /** True for a change within a string of several lines. */
+  readonly isInText: boolean;
 }
 
-interface Walk {
+interface Walk extends Pick<ComparedObjects, 'isPlain' | 'compareTexts'> {
   readonly found: FoundChange[];
   omitted: number;
   /** The length of the path to the Secret that is being compared, on its own or in a list; undefined outside of one. */
@@ -75,8 +85,11 @@ interface Walk {
  * element of `status` or `metadata` that only moved is not a change. `metadata.managedFields` is omitted: it changes
  * with everything else.
  */
-export function findFieldChanges({ before, after, isSecret, hidesAll = false, max }: ComparedObjects): ComparedFields {
+export function findFieldChanges(compared: ComparedObjects): ComparedFields {
+  const { before, after, isSecret, hidesAll = false, isPlain = false, compareTexts, max } = compared;
   const walk: Walk = {
+    isPlain,
+    compareTexts,
     found: [],
     omitted: 0,
     secretDepth: isSecret ? 0 : undefined,
@@ -85,23 +98,34 @@ export function findFieldChanges({ before, after, isSecret, hidesAll = false, ma
     hidden: new SecretCopies(),
     budget: newMatchingBudget(),
   };
-  compareMembers(walk, [], before, after);
+  compare(walk, [], before, after);
   const ordered = [...walk.found].sort((a, b) => a.rank - b.rank);
   return {
-    fields: ordered.slice(0, max).map(({ rank: _rank, parts: _parts, ...field }) => withoutCopies(field, walk.hidden)),
+    fields: ordered
+      .slice(0, max)
+      .map(({ rank: _rank, parts: _parts, isInText: _isInText, ...field }) => withoutCopies(field, walk.hidden)),
     omitted: walk.omitted + Math.max(0, ordered.length - max),
     places: ordered
       .slice(0, max)
-      .map(({ parts, line, what }) => ({ path: parts, what: line === undefined ? what : 'changed' })),
+      .map(({ parts, isInText, what }) => ({ path: parts, what: isInText ? 'changed' : what })),
   };
 }
 
 /** Maps that appear with their first entry and disappear with their last one. The entry is the news. */
 const smallMaps: ReadonlySet<unknown> = new Set(['annotations', 'labels', 'nodeSelector']);
 
+/** A new section with more fields is reported as one change. */
+const maxFieldsOfSection = 3;
+
+/** Returns true if an object that was added or removed is reported as its fields, which shows their values. */
+function isListedByEntries({ isPlain }: Walk, path: Path, object: JsonObject, isAdded: boolean): boolean {
+  const count = Object.keys(object).length;
+  return count > 0 && (smallMaps.has(path.at(-1)) || (isPlain === true && isAdded && count <= maxFieldsOfSection));
+}
+
 function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: JsonValue | undefined): void {
   const only = (before === undefined) === (after === undefined) ? undefined : (before ?? after);
-  if (isJsonObject(only) && Object.keys(only).length > 0 && smallMaps.has(path.at(-1)) && path.length < maxDepth) {
+  if (isJsonObject(only) && path.length < maxDepth && isListedByEntries(walk, path, only, before === undefined)) {
     compareMembers(walk, path, before === undefined ? {} : only, after === undefined ? {} : only);
   } else if (before === undefined && Array.isArray(only) && only.length > 0 && path.at(-1) === 'env') {
     compareElements(walk, path, [], only);
@@ -173,7 +197,7 @@ function compareElements(walk: Walk, path: Path, before: readonly JsonValue[], a
   const kept = new Set(matches);
   const matched = matches.filter(match => match !== undefined);
   // The order of init containers or of rules has a meaning. That of conditions has none.
-  if (rankOf(path) === 0 && matched.some((match, at) => match < (matched[at - 1] ?? 0))) {
+  if (rankField(walk, path) === 0 && matched.some((match, at) => match < (matched[at - 1] ?? 0))) {
     collect(walk, path, () => ({ what: 'changed' }));
   }
   const wasSecret = secretElements(before, walk.program);
@@ -209,9 +233,7 @@ function report(walk: Walk, path: Path, before: JsonValue | undefined, after: Js
     walk.hidden.add(credential);
   }
   if (typeof before === 'string' && typeof after === 'string' && (hasLines(before) || hasLines(after)) && !isHidden()) {
-    for (const describe of changedLines(before, after, walk.budget)) {
-      collect(walk, path, describe);
-    }
+    compareTexts(walk, path, before, after);
     return;
   }
   collect(walk, path, () => {
@@ -233,6 +255,21 @@ function report(walk: Walk, path: Path, before: JsonValue | undefined, after: Js
   });
 }
 
+function compareTexts(walk: Walk, path: Path, before: string, after: string): void {
+  const inner = walk.compareTexts?.(before, after);
+  if (!inner?.fields.length) {
+    for (const describe of changedLines(before, after, walk.budget)) {
+      collect(walk, path, describe, true);
+    }
+    return;
+  }
+  for (const field of inner.fields) {
+    const separator = /^[^[]/.test(field.path) ? '.' : '';
+    collect(walk, path, () => ({ ...field, path: shownPathText(path) + separator + field.path }), true);
+  }
+  walk.omitted += inner.omitted;
+}
+
 /** A password that is hidden in `spec` can also be in an annotation, a message or a name. */
 function withoutCopies({ before, after, ...rest }: FieldChange, hidden: SecretCopies): FieldChange {
   const field = { ...rest, path: hidden.replace(rest.path, () => '…') };
@@ -241,9 +278,9 @@ function withoutCopies({ before, after, ...rest }: FieldChange, hidden: SecretCo
 }
 
 /** @param describe called only if the change is listed. */
-function collect(walk: Walk, parts: Path, describe: () => Omit<FieldChange, 'path'>): void {
+function collect(walk: Walk, parts: Path, describe: () => Omit<FieldChange, 'path'>, isInText = false): void {
   if (walk.found.length < maxCollected) {
-    walk.found.push({ path: shownPathText(parts), ...describe(), parts, rank: rankOf(parts) });
+    walk.found.push({ path: shownPathText(parts), ...describe(), parts, rank: rankField(walk, parts), isInText });
   } else {
     walk.omitted++;
   }
@@ -263,12 +300,22 @@ const companions = new Set([
   'lastProbeTime',
 ]);
 
+/** Returns true for a name such as `update_time` or `createdAt`, whose value changes with each write. */
+export function isTimestampName(name: string): boolean {
+  return /^(?:(?:last|date)_?)?(?:creat|updat|modif|renew|regist|heartbeat|seen)[a-z]{0,6}[_-]?(?:at|on|time|date)$|^(?:last_?(?:seen|modified|updated?)|created|updated|modified|timestamp|[cm]time|ts)$/i.test(
+    name,
+  );
+}
+
 const fieldRank = { desiredState: 0, status: 1, metadata: 2, companion: 4 } as const;
 
 /** Returns the sort order of a field: the desired state first, then `status`, then `metadata`. Companions come last. */
-function rankOf(path: Path): number {
+function rankField({ isPlain }: Walk, path: Path): number {
   const [root] = path;
   const last = path.at(-1);
+  if (isPlain) {
+    return typeof last === 'string' && isTimestampName(last) ? fieldRank.companion : fieldRank.desiredState;
+  }
   if (typeof last === 'string' && companions.has(last)) {
     return fieldRank.companion;
   }

@@ -54,6 +54,10 @@ export function lineOfChange(text: string, root: TextNode, change: FieldChange):
     if ([parts, parts.slice(0, -1)].some(each => shownPathText(each) === change.path)) {
       return line + (text[value.start] === '|' ? (change.line ?? 0) : 0);
     }
+    // The field is within a configuration file that this string contains.
+    if (text[value.start] === '|' && change.path.startsWith(`${shownPathText(parts)}.`)) {
+      return line;
+    }
   }
   return undefined;
 }

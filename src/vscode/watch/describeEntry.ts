@@ -39,7 +39,7 @@ export function describeEntry(
   // If the previous revision has been compacted in the meantime, the event has no previous value
   // (WatchCreateRequest.prev_kv).
   const isKnown = !hasDroppedValues && (change !== 'updated' || before !== undefined);
-  return !isKnown ? undefined : describeChange({ key, before, after }, etcdPrefixes, { max });
+  return !isKnown ? undefined : describeChange({ key, before, after }, etcdPrefixes, { max, showsValue: true });
 }
 
 /** Returns true if an event came without its previous value, like most events of a long history. */

@@ -1,13 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { detailsOfPlainKey } from '#capabilities/keys/shared/objectDetails';
-import { isListedByApiServer } from '#capabilities/values/shared/documentFormat';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
 import { textAt } from '#core/kubernetes/json';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { shownMessage } from '#core/kubernetes/shownValue';
 import { changeWords } from '#report/changeWords';
-import { shortened } from '#report/messageText';
 import { type EventEntry, nameOfKey } from './listEntry';
 
 /** The maximum size of an Event that is decoded, in bytes. Those of Kubernetes have about 1 KiB. */
@@ -36,28 +33,15 @@ export function entryWords(
 }
 
 /**
- * Returns what a description of the change omits: the reason and the message of a Kubernetes Event, and the short value
- * of a key that was created or deleted. Undefined for all other events, and for values that are secret or encrypted.
+ * Returns what a description of the change omits: the reason and the message of a Kubernetes Event. Undefined for all
+ * other events, and for an Event that is encrypted.
  */
-export function contentWords(entry: EventEntry, etcdPrefixes: EtcdPrefixes): string | undefined {
-  const { key, change } = entry;
-  const value = change === 'deleted' ? entry.before : entry.after;
-  if (!value) {
-    return undefined;
-  }
-  if (nameOfKey(key, etcdPrefixes).resource === 'events') {
-    return eventWords(key, value);
-  }
-  if (change === 'updated' || isListedByApiServer(key, etcdPrefixes)) {
-    return undefined;
-  }
-  const preview = detailsOfPlainKey({ ...entry, value }, etcdPrefixes)?.preview;
-  if (preview === undefined) {
-    return undefined;
-  }
-  return change === 'created'
-    ? l10n.t('value: {0}', shortened(preview))
-    : l10n.t('last value: {0}', shortened(preview));
+export function contentWords(
+  { key, change, before, after }: EventEntry,
+  etcdPrefixes: EtcdPrefixes,
+): string | undefined {
+  const value = change === 'deleted' ? before : after;
+  return value && nameOfKey(key, etcdPrefixes).resource === 'events' ? eventWords(key, value) : undefined;
 }
 
 function eventWords(key: Uint8Array, value: Uint8Array): string | undefined {

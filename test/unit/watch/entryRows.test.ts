@@ -61,13 +61,13 @@ describe('the rows of a watch', () => {
         'Deployment deleted',
         'written without changes',
         'on → off',
-        'value: text',
-        'line 2 "b: 2" → "b: 3"',
+        'created: text',
+        'b 2 → 3',
       ],
     );
   });
 
-  it('show the value of a created or deleted key if its row in the tree does', () => {
+  it('show the value of a created or deleted key unless it is secret', () => {
     assert.deepEqual(
       wordsOf(
         entry('/app/config/new', undefined, '{"a":1}'),
@@ -77,7 +77,7 @@ describe('the rows of a watch', () => {
         entry('/app/long', undefined, 'word '.repeat(100)),
         entry('/registry/secrets/shop/db', undefined, 'hunter2'),
       ),
-      ['value: {"a":1}', 'last value: {"a":1}', '', '', '', ''],
+      ['created: {"a":1}', 'last value: {"a":1}', '', '', `created: ${'word '.repeat(40)}…`, ''],
     );
   });
 

@@ -111,12 +111,13 @@ export function deleteLabel(count: number): string {
 /**
  * Returns the line of a question that says what a write changes. Like a row of the history, it shows no values of
  * Secrets.
+ * @param described With the option `showsValue`.
  * @param sizes Of the current value, if the key exists, and of the new one, in bytes.
  */
 export function changeLine(described: DescribedChange, [before, after]: readonly [number | undefined, number]): string {
   const { change, kind } = described;
-  if (before === undefined && change.what === 'text') {
-    return l10n.t('The value will be: {0}', change.after);
+  if ((change.what === 'created' || change.what === 'bytes') && change.text !== undefined) {
+    return l10n.t('The value will be: {0}', change.text);
   }
   if (before === undefined) {
     return kind === undefined

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '#core/base/bytes';
+import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
 import { type EtcdscopeError, throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import { readRegularFile } from '#core/base/regularFile';
@@ -291,7 +291,7 @@ async function planWrite(
       lines: [
         connectionLine(configuration),
         bypassLine([{ key }], store.etcdPrefixes),
-        changeLine(await describeWrite(key, before?.value ?? emptyBytes, value, store.etcdPrefixes, context), [
+        changeLine(await describeWrite(key, before?.value, value, store.etcdPrefixes, context, { showsValue: true }), [
           before?.value.length,
           value.length,
         ]),

@@ -237,7 +237,7 @@ async function planOneKey(
     overwriteLeased,
     skipValidation,
     valueLine: async after =>
-      changeLine(await describeWrite(key, current?.value ?? emptyBytes, after, etcdPrefixes, context), [
+      changeLine(await describeWrite(key, current?.value, after, etcdPrefixes, context, { showsValue: true }), [
         current?.value.length,
         after.length,
       ]),

@@ -10,7 +10,6 @@ import {
   singleRestoration,
 } from '#capabilities/recovery/index';
 import { withHeldStates } from '#capabilities/source';
-import { emptyBytes } from '#core/base/bytes';
 import { differenceOf } from '#core/keyspace/compareKeyspaces';
 import { commands } from '#manifest/commands';
 import { connectedSource } from '../../shared/connections/connectedSource';
@@ -71,7 +70,7 @@ async function showAndRestore(
     const { keyValues, revision: now } = await cluster.store.range({ key });
     const [current] = keyValues;
     const valueLine = (after: Uint8Array) =>
-      changeLine(describeChange({ key, before: current?.value ?? emptyBytes, after }, cluster.etcdPrefixes), [
+      changeLine(describeChange({ key, before: current?.value, after }, cluster.etcdPrefixes, { showsValue: true }), [
         current?.value.length,
         after.length,
       ]);

@@ -336,9 +336,10 @@ export class TimelineFacts {
     const { change, kind, origin } = describeChange({ key, before: old, after: current }, this.source.etcdPrefixes, {
       max: 4 * maxFields,
       namesManagers: this.isDifference,
-      showsNewText: true,
+      showsValue: before === undefined,
     });
-    const fields = fieldsOf(change).filter(({ path }) => !isCompanion(path));
+    const isPlain = change.what === 'fields' && change.isPlain;
+    const fields = fieldsOf(change).filter(({ path }) => isPlain || !isCompanion(path));
     const isMixed = new Set(fields.map(({ manager }) => manager)).size > 1;
     const managers = isMixed ? [] : [fields[0]?.manager ?? []].flat();
     return {

@@ -135,10 +135,10 @@ describe('describing a change', () => {
     it('compares the texts in an object the same way', () => {
       const object = (port: number) => ({
         kind: 'ConfigMap',
-        data: { 'app.yaml': `a: 1\nport: ${port}\n`, one: `${port}\n` },
+        data: { 'app.conf': `a 1\nport ${port}\n`, one: `${port}\n` },
       });
       assert.deepEqual(numbered(changed(object(1), object(2))), [
-        ['data[app.yaml]', 2, 'changed', '"port: 1"', '"port: 2"'],
+        ['data[app.conf]', 2, 'changed', '"port 1"', '"port 2"'],
         ['data.one', undefined, 'changed', '"1\\n"', '"2\\n"'],
       ]);
     });

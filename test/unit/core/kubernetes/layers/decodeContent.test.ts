@@ -19,6 +19,7 @@ describe('the content of packed values', () => {
       what: 'fields',
       fields: [{ path: 'mode', what: 'changed', before: 'blue', after: 'green' }],
       omitted: 0,
+      isPlain: true,
     });
     assert.equal(
       renderEntry('/app/flags', after, registryPrefixes),

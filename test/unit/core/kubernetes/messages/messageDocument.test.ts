@@ -193,6 +193,7 @@ timeout: 1h
         what: 'fields',
         fields: [{ path: 'state', what: 'changed', before: 'NEW', after: 'PAID' }],
         omitted: 0,
+        isPlain: true,
       });
       const hidden = { ...change, after: hex('0807 1801 a00601') };
       assert.equal(readableChange(hidden, type), hidden);
