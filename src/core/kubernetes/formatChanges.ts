@@ -4,17 +4,23 @@
  * Compares a value with the one that it replaces and with its neighbors. They are all that is known of the program that
  * reads it.
  */
+
 import type { DecodedValue } from './decodedValue';
 import { isLineWithEnd } from './decodedValue';
+import { guessLanguage } from './guessLanguage';
 import type { FieldPath, JsonValue } from './json';
 import { isJsonObject, pathText } from './json';
+import { readWireStructure, type WireField } from './wireStructure';
 
 /** `boolean` and the other names of JSON Schema. */
 export type JsonType = 'object' | 'array' | 'string' | 'number' | 'boolean';
 
 export type FormatChange =
-  /** `notJson`: it begins like JSON, and is not. `lineEnd`, `byteOrderMark`: it has gained one. */
-  | { readonly code: 'notJson' | 'lineEnd' | 'byteOrderMark' }
+  /**
+   * `notJson`: it begins like JSON, and is not. `lineEnd`, `byteOrderMark`: it has gained one. `notMessage`: it replaces
+   * a protobuf message whose bytes happen to be text.
+   */
+  | { readonly code: 'notJson' | 'lineEnd' | 'byteOrderMark' | 'notMessage' }
   /** `fieldType`: of a field in JSON. `scalarType`: of a bare number or boolean, which its program can also read as a string. */
   | {
       readonly code: 'fieldType' | 'scalarType';
@@ -47,6 +53,9 @@ export function formatChanges(
   if (isMarked(edited) && isUsual(value => !isMarked(value))) {
     return [{ code: 'byteOrderMark' }];
   }
+  if (stored && isMessageInText(stored) && !isMessageInText(edited) && edited.format !== 'protobuf') {
+    return [{ code: 'notMessage' }];
+  }
   if (edited.format === 'json') {
     return typeChanges(edited, stored, neighbors);
   }
@@ -59,6 +68,24 @@ export function formatChanges(
   const from = scalarTypeOf(stored);
   const to = scalarTypeOf(edited);
   return from !== 'string' && from !== to ? [{ code: 'scalarType', path: [], from, to }] : [];
+}
+
+/**
+ * Returns true for a text that is exactly a protobuf message. The length of a string of 32 to 126 bytes is a printable
+ * character, and the tag of field 1 is a line feed. Many short texts such as `80` are also messages by chance, so a
+ * message must begin with field 1, or have only strings.
+ */
+function isMessageInText({ format, value, text = '' }: DecodedValue): boolean {
+  if (format !== 'text' || !/^[\n"*2:BJRZbjrz]/.test(text)) {
+    return false;
+  }
+  const { fields, problem } = readWireStructure(value, 0, value.length);
+  if (problem) {
+    return false;
+  }
+  const isLengthDelimited = ({ wire }: WireField) => wire === 'text' || wire === 'message' || wire === 'bytes';
+  // A configuration file can begin with an empty line.
+  return (text.startsWith('\n') || fields.every(isLengthDelimited)) && guessLanguage(text) === undefined;
 }
 
 /** A bracket before a letter begins a section of an INI file, and one before a colon an IPv6 address. */

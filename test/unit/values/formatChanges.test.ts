@@ -6,25 +6,37 @@ import { renderHex } from '#core/kubernetes/renderHex';
 
 describe('the format of a value outside Kubernetes', () => {
   const decoded = (text: string) => decodeValue(emptyBytes, bytesFromText(text));
-  const cases: readonly (readonly [edited: string, stored: string | undefined, neighbors: string[], codes: string])[] =
-    [
-      ['{"a":1,}', undefined, ['{"a":1}'], 'notJson'],
-      ['{"a":1,}', undefined, ['plain'], ''],
-      ['[section]', undefined, ['{"a":1}'], ''],
-      ['pg1', undefined, ['{"a":1}'], ''],
-      ['a: 1', '{"a":1}', [], 'notJson'],
-      ['{"a":[1,"2"]}', '{"a":[1]}', [], 'fieldType'],
-      ['{"a":["2"]}', '{"a":[1,"1"]}', [], ''],
-      ['{"a":null}', '{"a":1}', [], ''],
-      ['{"a":1}', '{"a":"1"}', ['{"a":2}'], ''],
-      ['{"b":"1"}', '{"a":1}', ['{"b":2}'], 'fieldType'],
-      ['[1]', undefined, ['{"a":1}'], ''],
-      ['20\n', '10', [], 'lineEnd'],
-      ['20\n', '10\n', ['5'], ''],
-      ['{"a":1}\n', '{"a":2}', [], ''],
-      ['\ufeff{}', '{}', [], 'byteOrderMark'],
-      ['ten', '10', [], 'scalarType'],
-    ];
+  const cases: readonly (readonly [
+    edited: string,
+    stored: string | undefined,
+    neighbors: readonly string[],
+    codes: string,
+  ])[] = [
+    ['{"a":1,}', undefined, ['{"a":1}'], 'notJson'],
+    ['{"a":1,}', undefined, ['plain'], ''],
+    ['[section]', undefined, ['{"a":1}'], ''],
+    ['pg1', undefined, ['{"a":1}'], ''],
+    ['a: 1', '{"a":1}', [], 'notJson'],
+    ['{"a":[1,"2"]}', '{"a":[1]}', [], 'fieldType'],
+    ['{"a":["2"]}', '{"a":[1,"1"]}', [], ''],
+    ['{"a":null}', '{"a":1}', [], ''],
+    ['{"a":1}', '{"a":"1"}', ['{"a":2}'], ''],
+    ['{"b":"1"}', '{"a":1}', ['{"b":2}'], 'fieldType'],
+    ['[1]', undefined, ['{"a":1}'], ''],
+    ['20\n', '10', [], 'lineEnd'],
+    ['20\n', '10\n', ['5'], ''],
+    ['{"a":1}\n', '{"a":2}', [], ''],
+    ['\ufeff{}', '{}', [], 'byteOrderMark'],
+    ['ten', '10', [], 'scalarType'],
+    // Field 1 with a string of 9, 32 and 100 bytes, and field 4 with one of 32.
+    ...[9, 32, 100].map(
+      size => ['majority', `\n${String.fromCharCode(size)}${'x'.repeat(size)}`, [], 'notMessage'] as const,
+    ),
+    ['majority', `" ${'x'.repeat(32)}`, [], 'notMessage'],
+    [`\n!${'y'.repeat(33)}`, `\n ${'x'.repeat(32)}`, [], ''],
+    ['majority', `\n ${'x'.repeat(31)}`, [], ''],
+    ['90', '80', [], ''],
+  ];
 
   it('is compared with the stored one and with its neighbors', () => {
     for (const [edited, stored, neighbors, codes] of cases) {

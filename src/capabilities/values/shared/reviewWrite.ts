@@ -154,6 +154,9 @@ function formatSentence(change: FormatChange, exists: boolean): string {
   if (change.code === 'byteOrderMark') {
     return l10n.t('The value begins with a byte order mark, which many programs do not accept.');
   }
+  if (change.code === 'notMessage') {
+    return l10n.t('The current value looks like text, but it is also a valid protobuf message. The new value is not.');
+  }
   if (change.code === 'notJson') {
     return exists
       ? l10n.t('The value is not valid JSON, but the current one is.')
