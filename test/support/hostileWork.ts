@@ -33,12 +33,15 @@ import { findBrokenText } from '#core/kubernetes/findBrokenText';
 import { guessLanguage } from '#core/kubernetes/guessLanguage';
 import { hideCredentials, withoutUrlCredentials } from '#core/kubernetes/hideCredentials';
 import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { maxReadAtOnce } from '#core/kubernetes/internal/fields/configurationFile';
 import { packedTextsOf } from '#core/kubernetes/internal/layers/packedTexts';
 import { formatOneLineJson } from '#core/kubernetes/internal/plainJson/formatJson';
 import { mergeJson } from '#core/kubernetes/internal/plainJson/mergeJson';
 import { findReferences } from '#core/kubernetes/internal/references/findReferences';
 import { matchValues } from '#core/kubernetes/internal/search/matchValues';
 import type { JsonObject } from '#core/kubernetes/json';
+import { maskValue } from '#core/kubernetes/maskValue';
+import { mergeText } from '#core/kubernetes/mergeText';
 import { textOfMessage } from '#core/kubernetes/messageDocument';
 import { measureMessageFit } from '#core/kubernetes/messageFit';
 import { textOfMessagePack } from '#core/kubernetes/messagePack';
@@ -152,6 +155,19 @@ export const workOnTexts: readonly HostileWork<string>[] = [
     limit: inThread,
     run: text =>
       ['a: 1\nb: 2\n', 'a = 1\nb = 2\n', 'a = b\nc = d\n', '<a></a>'].map(before => findBrokenText(before, text)),
+  },
+  {
+    name: 'fields of a configuration file',
+    limit: { characters: maxReadAtOnce, beyond: 'read by lines' },
+    run: text =>
+      ['password: x\n', 'password = "x"\n', 'password=x\na=', 'password: x\n# '].map(start =>
+        maskValue(bytesFromText('/a'), bytesFromText(start + text), registryPrefixes),
+      ),
+  },
+  {
+    name: 'merge of a text',
+    limit: inThread,
+    run: text => mergeText(`a\n${text}\nb`, `c\n${text}\nb`, `a\n${text}\nd`),
   },
   { name: 'text that can be packed', run: text => unpackValue(bytesFromText(text)) },
   { name: 'bytes to edit', run: text => textOfBytes(bytesFromText(text), 'hex') },

@@ -2,6 +2,7 @@
  * Runs the functions that parse texts of any length outside of the caller's thread. YAML takes up to 7 ms per thousand
  * characters, and in VS Code all extensions share one thread. Short texts are parsed directly.
  */
+
 import { EtcdscopeError } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import type { ConcealedValue, Fingerprinting } from './concealValue';
@@ -26,6 +27,7 @@ import { matchValues } from './internal/search/matchValues';
 import { replacementsIn } from './internal/search/replaceText';
 import { callThread } from './internal/thread/callThread';
 import type { JsonObject } from './json';
+import type { MergedText, MergeObstacle } from './mergeText';
 import type { MessageText } from './messageDocument';
 import type { MessageSchemaFile, MessageType } from './messageType';
 import { findOneLineJson } from './plainJson';
@@ -129,6 +131,15 @@ export async function mergeJsonInThread(...texts: Parameters<typeof mergeJson>):
   return texts.every(({ length }) => length <= maxAtOnce)
     ? mergeJson(...texts)
     : unlessTooLarge(callThread('mergeJson', ...texts));
+}
+
+/** Like `mergeText`, but parses long texts in a thread. Returns undefined if that takes too much time or memory. */
+export async function mergeTextInThread(
+  ...texts: readonly [before: string, mine: string, theirs: string]
+): Promise<MergedText | MergeObstacle | undefined> {
+  return texts.every(({ length }) => length <= maxAtOnce)
+    ? (await import('./mergeText')).mergeText(...texts)
+    : unlessTooLarge(callThread('mergeText', ...texts));
 }
 
 /** Like `renderEntry`, but renders large values in a thread, and those that can unpack to large ones. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { encodeDocument, mergeDocument } from '#capabilities/values/shared/encodeDocument';
+import { encodeDocument } from '#capabilities/values/shared/encodeDocument';
+import { mergeDocument } from '#capabilities/values/shared/mergeDocument';
 import { bytesFromText } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { decodeValue } from '#core/kubernetes/decodeValue';
@@ -294,7 +295,7 @@ describe('plain JSON', () => {
     const change = { base: gzipSync(json('a', 1)), edited: gzipSync(json('a', 2)) };
     const current = { plaintext: gzipSync(json('b', 1)), isRecreated: false };
     const merged = await mergeDocument({ target, layers: ['gzip'] }, change, current, registryPrefixes);
-    assert.equal(textOf(gunzipSync(merged?.value ?? assert.fail())), json('b', 2));
+    assert.equal(textOf(gunzipSync(merged && 'value' in merged ? merged.value : assert.fail())), json('b', 2));
   });
 
   it('opens as it is stored if it is too long or too deep', async () => {

@@ -9,10 +9,7 @@ import { dataEntriesOf, type ShownDataEntry, withDataEntry } from '#core/kuberne
 import type { DecodedValue, LayerKind } from '#core/kubernetes/decodedValue';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import type { BrokenText } from '#core/kubernetes/findBrokenText';
-import type { JsonObject } from '#core/kubernetes/json';
-import { type MergedFields, mergeChanges } from '#core/kubernetes/mergeChanges';
 import { bytesFromNotation } from '#core/kubernetes/notation';
-import { findPlainJson } from '#core/kubernetes/plainJson';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson } from '#core/kubernetes/renderValue';
 import { wholeObject } from '#core/kubernetes/shownValue';
@@ -21,13 +18,10 @@ import {
   encodeMessageTextInThread,
   encodeNewInThread,
   findBrokenTextInThread,
-  mergeJsonInThread,
   writeJsonLikeInThread,
 } from '#core/kubernetes/textThread';
 import { packValue, unpackValue } from '#core/kubernetes/unpackValue';
 import { kubernetesTime, withManager } from '#core/kubernetes/withManager';
-import { isSameExceptStatus } from '#core/writes/concurrentChanges';
-import { findLifecycleChange, type LifecycleChange } from '#core/writes/lifecycleChange';
 import type { ConnectionKey } from '#report/connectionConfiguration';
 import { keepLineEndings } from '../lineEndings';
 import { chooseEditMode, isObjectKey, type ObjectForm } from './documentFormat';
@@ -238,92 +232,6 @@ async function encodeText(
 
 function newCreation(): { readonly uid: string; readonly time: string } {
   return { uid: randomUUID(), time: kubernetesTime() };
-}
-
-/** An edit as two decrypted values. */
-export interface ValueEdit {
-  readonly base: Uint8Array;
-  readonly edited: Uint8Array;
-}
-
-export interface MergedDocument extends MergedFields {
-  /** The current value with the changes of the user, also in the fields that both have changed. */
-  readonly value: Uint8Array;
-  readonly lifecycle: LifecycleChange | undefined;
-  /** True if other clients have changed nothing but the status. */
-  readonly isStatusUpdate: boolean;
-}
-
-/** The value that an edit is applied to. */
-export interface CurrentValue {
-  readonly plaintext: Uint8Array;
-  /** True if the key was deleted and created again since the base of the edit. */
-  readonly isRecreated: boolean;
-  /** Of a custom resource, for the keys of its lists. */
-  readonly definition?: JsonObject | undefined;
-}
-
-/** The contents of an edit's base, of its result, and of the current value. */
-type MergedContents = readonly [before: DecodedValue, mine: DecodedValue, theirs: DecodedValue];
-
-/**
- * Applies an edit to the current value, field by field. Returns undefined unless all three values are plain JSON, or
- * Kubernetes objects of the same version and kind.
- * @throws EditError if the result cannot be stored.
- */
-export async function mergeDocument(
-  { layers, target: { key } }: Pick<DocumentText, 'layers' | 'target'>,
-  { base, edited }: ValueEdit,
-  { plaintext, isRecreated, definition }: CurrentValue,
-  etcdPrefixes: EtcdPrefixes,
-): Promise<MergedDocument | undefined> {
-  const decode = (value: Uint8Array) => decodeValue(key, layers ? unpackValue(value).content : value);
-  const contents: MergedContents = [decode(base), decode(edited), decode(plaintext)];
-  const merged =
-    (await mergeObjects(key, contents, definition, etcdPrefixes)) ?? (await mergePlainJson(contents, isRecreated));
-  return merged && layers ? { ...merged, value: await packValue(merged.value, layers, plaintext) } : merged;
-}
-
-async function mergeObjects(
-  key: Uint8Array,
-  contents: MergedContents,
-  definition: JsonObject | undefined,
-  etcdPrefixes: EtcdPrefixes,
-): Promise<MergedDocument | undefined> {
-  const [, , stored] = contents;
-  const isSameType = ({ apiVersion, kind }: DecodedValue) => apiVersion === stored.apiVersion && kind === stored.kind;
-  const [before, mine, theirs] = contents.map(decoded =>
-    chooseEditMode(key, decoded, etcdPrefixes) === 'object' && isSameType(decoded) ? wholeObject(decoded) : undefined,
-  );
-  if (!before || !mine || !theirs) {
-    return undefined;
-  }
-  const { object, ...changes } = mergeChanges(before, mine, theirs, definition);
-  return {
-    ...changes,
-    value: await encodeEditInThread(stored, renderJson({ ...stored, object }), 'json', { key, etcdPrefixes }),
-    lifecycle: findLifecycleChange(before, theirs),
-    isStatusUpdate: isSameExceptStatus(before, theirs),
-  };
-}
-
-/**
- * Plain JSON has no uid, so only its key shows that it was replaced, such as the record of a lock by that of the next
- * holder.
- */
-async function mergePlainJson(contents: MergedContents, isRecreated: boolean): Promise<MergedDocument | undefined> {
-  const [before, mine, theirs] = contents.map(findPlainJson);
-  const merged = before && mine && theirs && (await mergeJsonInThread(before, mine, theirs));
-  if (!merged) {
-    return undefined;
-  }
-  const { text, ...changes } = merged;
-  return {
-    ...changes,
-    value: bytesFromText(text),
-    lifecycle: isRecreated ? 'replaced' : undefined,
-    isStatusUpdate: false,
-  };
 }
 
 /** Returns the language of a text that was typed or pasted, and not rendered from an object. */

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { MergeObstacle } from '#core/kubernetes/mergeText';
 import { shortenedKey } from '#report/keyInput';
 import { firstNames, numberText, shortened } from '#report/messageText';
 import { type Connection, type Connections, wasAddressEdited } from '../../shared/connections/connection';
@@ -86,7 +87,7 @@ async function sentenceOfLease(
 }
 
 function sentenceOfChanged(
-  { target, expectedRevision, isClusterReplaced, merged }: SaveConflict,
+  { target, expectedRevision, isClusterReplaced, merged, obstacle }: SaveConflict,
   currentRevision: bigint,
 ): string {
   const key = shortenedKey(target.key);
@@ -103,6 +104,12 @@ function sentenceOfChanged(
   }
   if (merged?.lifecycle === 'deleting') {
     return l10n.t("'{0}' is being deleted. Nothing was written.", key);
+  }
+  if (merged?.conflictingLines?.length) {
+    return l10n.t("Another client changed the same lines of '{0}' as you. Nothing was written.", key);
+  }
+  if (obstacle) {
+    return l10n.t("Another client changed '{0}', and the two edits cannot be merged. Nothing was written.", key);
   }
   if (merged) {
     return l10n.t("Another client changed the same fields of '{0}' as you. Nothing was written.", key);
@@ -127,7 +134,17 @@ function sentenceOfChanged(
 }
 
 /** Returns the fields in question, and what the user loses with each answer. */
-function changesOf({ entry, merged, isClusterReplaced, expectedRevision }: SaveConflict): readonly string[] {
+function changesOf({ entry, merged, obstacle, isClusterReplaced, expectedRevision }: SaveConflict): readonly string[] {
+  if (obstacle) {
+    return [describeObstacle(obstacle), l10n.t('Overwrite discards the other changes. Reload discards yours.')];
+  }
+  if (merged?.conflictingLines?.length) {
+    const lines = merged.conflictingLines.map(line => l10n.t('line {line}', { line: String(line) }));
+    return [
+      l10n.t('Changed by both: {0}', namesOf(lines)),
+      l10n.t('Apply My Changes overwrites only the lines that you changed. Reload discards your changes.'),
+    ];
+  }
   if (merged) {
     const { conflicts, removed, mine } = merged;
     return [
@@ -150,6 +167,17 @@ function changesOf({ entry, merged, isClusterReplaced, expectedRevision }: SaveC
   return isClusterReplaced || expectedRevision === undefined
     ? [l10n.t('Overwrite replaces the current value. Reload discards your changes.')]
     : [l10n.t('Overwrite discards the other changes. Reload discards yours.')];
+}
+
+function describeObstacle(obstacle: MergeObstacle): string {
+  switch (obstacle.reason) {
+    case 'overlap':
+      return l10n.t('The changes overlap at line {0} of your text.', String(obstacle.line));
+    case 'sameField':
+      return l10n.t('Both edits affect these fields: {0}', namesOf(obstacle.fields));
+    case 'broken':
+      return l10n.t('With the changes of both, the text would no longer be valid in its format.');
+  }
 }
 
 /** Maximum number of fields to name in the dialog. */

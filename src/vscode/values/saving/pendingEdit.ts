@@ -1,17 +1,14 @@
 import type { OpenedValue } from '#capabilities/encryption/shared/atRestValues';
 import { readDefinition } from '#capabilities/values/index';
-import {
-  type DocumentText,
-  encodeUnrecorded,
-  type MergedDocument,
-  mergeDocument,
-  type ValueEdit,
-} from '#capabilities/values/shared/encodeDocument';
+import { type DocumentText, encodeUnrecorded } from '#capabilities/values/shared/encodeDocument';
+import { type MergedDocument, mergeDocument, type ValueEdit } from '#capabilities/values/shared/mergeDocument';
 import { equalBytes } from '#core/base/bytes';
 import { EtcdscopeError, hasCode } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import type { ValueFormat } from '#core/kubernetes/decodedValue';
 import { isEditError } from '#core/kubernetes/editError';
+import type { MergeObstacle } from '#core/kubernetes/mergeText';
 import { digestOfContent, isSameState, type KeyState, stateOf } from './baseRevision';
 import { type DocumentSaverOptions, keyFacts, type SaveConflict, type SaveRequest } from './saveRequest';
 
@@ -19,6 +16,8 @@ import { type DocumentSaverOptions, keyFacts, type SaveConflict, type SaveReques
 interface StoredValue extends Pick<SaveConflict, 'current' | 'readAt'> {
   readonly opened: OpenedValue | undefined;
 }
+
+const mergedFormats: ReadonlySet<ValueFormat | undefined> = new Set(['json', 'yaml', 'text']);
 
 /** Decrypted values. */
 interface AppliedEdit {
@@ -79,6 +78,9 @@ export class PendingEdit {
       return { plaintext: await this.encode(opened?.plaintext, false) };
     }
     const merged = this.isClusterReplaced(current) ? undefined : await this.merge(stored);
+    if (merged && 'reason' in merged) {
+      return this.replaceValue(stored, merged);
+    }
     if (merged && !(await this.isUnchanged())) {
       return this.applyFields(stored, merged);
     }
@@ -86,10 +88,11 @@ export class PendingEdit {
   }
 
   private async applyFields(stored: StoredValue, merged: MergedDocument): Promise<AppliedEdit> {
-    const { conflicts, lifecycle, value } = merged;
-    const isNewConflict = !this.overwrittenKey && conflicts.some(field => !this.overwrittenFields.has(field));
-    if (lifecycle || isNewConflict) {
-      await this.ask(stored, value, merged);
+    const { conflicts, conflictingLines = [], lifecycle, value } = merged;
+    // The number of a line can stand for a different line next time, so an answer about lines is not remembered.
+    const isNewConflict = conflictingLines.length > 0 || conflicts.some(field => !this.overwrittenFields.has(field));
+    if (lifecycle || (isNewConflict && !this.overwrittenKey)) {
+      await this.ask(stored, value, { merged });
       // A name that is shortened or hidden can stand for a different field next time.
       for (const field of conflicts.filter(name => !name.includes('…'))) {
         this.overwrittenFields.add(field);
@@ -98,7 +101,7 @@ export class PendingEdit {
     return { plaintext: value, unmerged: this.unmerged };
   }
 
-  private async replaceValue(stored: StoredValue): Promise<AppliedEdit> {
+  private async replaceValue(stored: StoredValue, obstacle?: MergeObstacle): Promise<AppliedEdit> {
     const { current, opened } = stored;
     // If the key was deleted, only the base has the style in which formatted JSON is stored.
     const edit = !current && this.text.isFormatted ? await this.readEdit() : undefined;
@@ -106,7 +109,7 @@ export class PendingEdit {
     const { createRevision, lease } = this.overwrittenKey ?? {};
     const isAnswered = current && current.createRevision === createRevision && current.lease === lease;
     if (!isAnswered || this.isClusterReplaced(current)) {
-      await this.ask(stored, plaintext, undefined);
+      await this.ask(stored, plaintext, { obstacle });
       this.overwrittenKey = current;
       this.unmerged = plaintext;
     }
@@ -117,7 +120,7 @@ export class PendingEdit {
   private async ask(
     { current, opened, readAt }: StoredValue,
     edited: Uint8Array,
-    merged: MergedDocument | undefined,
+    outcome: Pick<SaveConflict, 'merged' | 'obstacle'>,
   ): Promise<void> {
     if (opened && equalBytes(opened.plaintext, edited)) {
       return;
@@ -126,7 +129,7 @@ export class PendingEdit {
     const expectedRevision = this.known?.revision;
     const isClusterReplaced = this.isClusterReplaced(current);
     const lease = origin?.base?.facts?.keyValue?.lease ?? 0n;
-    const conflict = { target, entry, expectedRevision, isClusterReplaced, current, lease, readAt, merged };
+    const conflict = { target, entry, expectedRevision, isClusterReplaced, current, lease, readAt, ...outcome };
     if (!(await this.options.askToReplace(conflict))) {
       const facts = isClusterReplaced
         ? { reason: 'clusterReplaced' }
@@ -154,8 +157,8 @@ export class PendingEdit {
     return edit !== undefined && equalBytes(edit.base, edit.edited);
   }
 
-  /** Returns undefined if the edit cannot be expressed as fields of the current value. */
-  private async merge({ current, opened }: StoredValue): Promise<MergedDocument | undefined> {
+  /** Returns undefined if the edit cannot be expressed as fields or lines of the current value. */
+  private async merge({ current, opened }: StoredValue): Promise<MergedDocument | MergeObstacle | undefined> {
     if (!current || !opened) {
       return undefined;
     }
@@ -178,12 +181,12 @@ export class PendingEdit {
     }
   }
 
-  /** Returns undefined unless the text is from an object or from JSON whose value is known. */
+  /** Returns undefined unless the text is from an object, from JSON or from a text, and that value is known. */
   private async readEdit(): Promise<ValueEdit | undefined> {
     const { target, entry, origin } = this.request;
     const value = origin?.base?.textValue ?? origin?.base?.value;
-    const hasFields = entry || this.text.form || origin?.base?.facts?.format === 'json';
-    const opened = value && hasFields && (await this.options.atRest.open(target, value));
+    const isMergeable = entry || this.text.form || mergedFormats.has(origin?.base?.facts?.format);
+    const opened = value && isMergeable && (await this.options.atRest.open(target, value));
     if (!opened || opened.protection?.kind === 'locked') {
       return undefined;
     }

@@ -1,8 +1,10 @@
 import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
-import type { DocumentText, EncodeTools, MergedDocument } from '#capabilities/values/shared/encodeDocument';
+import type { DocumentText, EncodeTools } from '#capabilities/values/shared/encodeDocument';
+import type { MergedDocument } from '#capabilities/values/shared/mergeDocument';
 import type { EtcdscopeError } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import { keyText } from '#core/keyspace/keyText';
+import type { MergeObstacle } from '#core/kubernetes/mergeText';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { TextOrigin } from '../documentStates';
@@ -31,7 +33,9 @@ export interface SaveConflict extends Pick<DocumentText, 'entry'> {
   /** The store's revision when `current` was read. The key can be read at this revision until it is compacted. */
   readonly readAt: bigint;
   /** What the user and the other client changed; undefined if that is unknown, or if the value has no fields. */
-  readonly merged: MergedDocument | undefined;
+  readonly merged?: MergedDocument | undefined;
+  /** Why the lines of a text could not be merged. */
+  readonly obstacle?: MergeObstacle | undefined;
 }
 
 /** Asks the user whether to write: `merged.value` if there is one, otherwise the text as it is. */

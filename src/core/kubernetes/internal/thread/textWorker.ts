@@ -12,6 +12,7 @@ import { type EditProblem, isEditError } from '../../editError';
 import { findBrokenText } from '../../findBrokenText';
 import { concealFromAgent } from '../../fingerprints';
 import type { JsonObject } from '../../json';
+import { mergeText } from '../../mergeText';
 import { encodeMessageText, textOfMessage } from '../../messageDocument';
 import type { EtcdPrefixes } from '../../registryPath';
 import { type RenderOptions, renderJson, renderYaml } from '../../renderValue';
@@ -62,6 +63,7 @@ const calls = {
   findReferences,
   formatJson,
   mergeJson,
+  mergeText,
   writeJsonLike,
   packedTextsOf: (values: readonly Uint8Array[]) => packedTextsOf(values),
   // An error would lose its facts on the way.

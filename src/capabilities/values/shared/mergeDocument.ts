@@ -1,0 +1,166 @@
+/** Applies an edit to a value that another client has changed since the edit began. */
+
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { dataEntriesOf, withDataEntry } from '#core/kubernetes/dataEntries';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import type { JsonObject } from '#core/kubernetes/json';
+import { type MergedFields, mergeChanges } from '#core/kubernetes/mergeChanges';
+import type { MergeObstacle } from '#core/kubernetes/mergeText';
+import { findPlainJson } from '#core/kubernetes/plainJson';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { renderJson } from '#core/kubernetes/renderValue';
+import { wholeObject } from '#core/kubernetes/shownValue';
+import { encodeEditInThread, mergeJsonInThread, mergeTextInThread } from '#core/kubernetes/textThread';
+import { packValue, unpackValue } from '#core/kubernetes/unpackValue';
+import { isSameExceptStatus } from '#core/writes/concurrentChanges';
+import { findLifecycleChange, type LifecycleChange } from '#core/writes/lifecycleChange';
+import { chooseEditMode } from './documentFormat';
+import type { DocumentText } from './encodeDocument';
+
+/** An edit as two decrypted values. */
+export interface ValueEdit {
+  readonly base: Uint8Array;
+  readonly edited: Uint8Array;
+}
+
+export interface MergedDocument extends MergedFields {
+  /** The current value with the changes of the user, also in the fields that both have changed. */
+  readonly value: Uint8Array;
+  /** The lines of a text that both have changed, counted from 1. Empty if `conflicts` names all of them. */
+  readonly conflictingLines?: readonly number[];
+  readonly lifecycle: LifecycleChange | undefined;
+  /** True if other clients have changed nothing but the status. */
+  readonly isStatusUpdate: boolean;
+}
+
+/** The value that an edit is applied to. */
+export interface CurrentValue {
+  readonly plaintext: Uint8Array;
+  /** True if the key was deleted and created again since the base of the edit. */
+  readonly isRecreated: boolean;
+  /** Of a custom resource, for the keys of its lists. */
+  readonly definition?: JsonObject | undefined;
+}
+
+/** The contents of an edit's base, of its result, and of the current value. */
+type MergedContents = readonly [before: DecodedValue, mine: DecodedValue, theirs: DecodedValue];
+
+/**
+ * Applies an edit to the current value: field by field for plain JSON and for Kubernetes objects of the same version and
+ * kind, and line by line for other text. Returns undefined for any other values.
+ * @throws EditError if the result cannot be stored.
+ */
+export async function mergeDocument(
+  { layers, entry, target: { key } }: Pick<DocumentText, 'layers' | 'target' | 'entry'>,
+  { base, edited }: ValueEdit,
+  { plaintext, isRecreated, definition }: CurrentValue,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<MergedDocument | MergeObstacle | undefined> {
+  const decode = (value: Uint8Array) => decodeValue(key, layers ? unpackValue(value).content : value);
+  const contents: MergedContents = [decode(base), decode(edited), decode(plaintext)];
+  const objects = entry ? await mergeEntryLines(contents, entry.name) : contents;
+  const merged =
+    (await mergeObjects(key, objects, definition, etcdPrefixes)) ??
+    (await mergePlainJson(contents, isRecreated)) ??
+    (await mergePlainText(key, contents, isRecreated, etcdPrefixes));
+  if (!merged || 'reason' in merged || !layers) {
+    return merged;
+  }
+  return { ...merged, value: await packValue(merged.value, layers, plaintext) };
+}
+
+/**
+ * Merges a file that both have changed within a ConfigMap or a Secret. Returns the objects as if the edit had begun with
+ * the current file, or unchanged if the lines conflict.
+ */
+async function mergeEntryLines(contents: MergedContents, name: string): Promise<MergedContents> {
+  const [before, mine, theirs] = contents;
+  const entries = contents.map(({ object }) => dataEntriesOf(object).get(name));
+  const [old, own, other] = entries.map(bytes => bytes && findLines(decodeValue(emptyBytes, bytes)));
+  const merged = old && own && other && old !== other ? await mergeTextInThread(old, own, other) : undefined;
+  if (!merged || 'reason' in merged || merged.conflicts.length + merged.conflictingLines.length > 0) {
+    return contents;
+  }
+  return [
+    { ...before, object: withDataEntry(before.object, name, entries[2] as Uint8Array) },
+    { ...mine, object: withDataEntry(mine.object, name, bytesFromText(merged.text)) },
+    theirs,
+  ];
+}
+
+async function mergeObjects(
+  key: Uint8Array,
+  contents: MergedContents,
+  definition: JsonObject | undefined,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<MergedDocument | undefined> {
+  const [, , stored] = contents;
+  const isSameType = ({ apiVersion, kind }: DecodedValue) => apiVersion === stored.apiVersion && kind === stored.kind;
+  const [before, mine, theirs] = contents.map(decoded =>
+    chooseEditMode(key, decoded, etcdPrefixes) === 'object' && isSameType(decoded) ? wholeObject(decoded) : undefined,
+  );
+  if (!before || !mine || !theirs) {
+    return undefined;
+  }
+  const { object, ...changes } = mergeChanges(before, mine, theirs, definition);
+  return {
+    ...changes,
+    value: await encodeEditInThread(stored, renderJson({ ...stored, object }), 'json', { key, etcdPrefixes }),
+    lifecycle: findLifecycleChange(before, theirs),
+    isStatusUpdate: isSameExceptStatus(before, theirs),
+  };
+}
+
+/**
+ * Plain JSON has no uid, so only its key shows that it was replaced, such as the record of a lock by that of the next
+ * holder.
+ */
+async function mergePlainJson(contents: MergedContents, isRecreated: boolean): Promise<MergedDocument | undefined> {
+  const [before, mine, theirs] = contents.map(findPlainJson);
+  const merged = before && mine && theirs && (await mergeJsonInThread(before, mine, theirs));
+  if (!merged) {
+    return undefined;
+  }
+  const { text, ...changes } = merged;
+  return {
+    ...changes,
+    value: bytesFromText(text),
+    lifecycle: isRecreated ? 'replaced' : undefined,
+    isStatusUpdate: false,
+  };
+}
+
+async function mergePlainText(
+  key: Uint8Array,
+  contents: MergedContents,
+  isRecreated: boolean,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<MergedDocument | MergeObstacle | undefined> {
+  const texts = contents.map(decoded =>
+    chooseEditMode(key, decoded, etcdPrefixes) === 'text' ? findLines(decoded) : undefined,
+  );
+  const [before, mine, theirs] = texts;
+  // Two edits of a single line always conflict, and a key that was created again has a different text, not an edited one.
+  if (!before?.trimEnd().includes('\n') || !mine || !theirs || isRecreated) {
+    return undefined;
+  }
+  const merged = await mergeTextInThread(before, mine, theirs);
+  if (!merged || 'reason' in merged) {
+    return merged;
+  }
+  const { text, ...conflicts } = merged;
+  return {
+    ...conflicts,
+    value: bytesFromText(text),
+    removed: [],
+    mine: [],
+    lifecycle: undefined,
+    isStatusUpdate: false,
+  };
+}
+
+/** Returns the text of a value that is merged by lines. Valid lines of JSON can add up to invalid JSON. */
+function findLines({ format, text }: DecodedValue): string | undefined {
+  return format === 'text' || format === 'yaml' ? text : undefined;
+}

@@ -1,0 +1,103 @@
+/** Merges two edits of a text line by line, as `git merge-file` does. */
+
+import { diff3MergeRegions, diffIndices, type IUnstableRegion } from 'node-diff3';
+
+export interface MergedLines {
+  /** Has the changes of both, and the lines of `mine` where they overlap. */
+  readonly lines: readonly string[];
+  /** The lines of `mine`, counted from 1, that both have replaced in place. */
+  readonly replacedByBoth: readonly number[];
+  /** The first line of `mine` at which the changes overlap in any other way, so that one of them is missing. */
+  readonly overlap?: number | undefined;
+}
+
+/** Lines of the base from `start` up to `end`, and what one side has in their place. */
+interface Hunk {
+  readonly start: number;
+  readonly end: number;
+  readonly lines: readonly string[];
+}
+
+/** Applies the changes from `before` to `mine` to `theirs`. Each line includes its line ending. */
+export function mergeLines(before: string[], mine: string[], theirs: string[]): MergedLines {
+  const forward = mergeRegions(before, mine, theirs);
+  if (isClean(forward)) {
+    return forward;
+  }
+  // Among equal lines, a change fits in several places. From the end of the text, it can get one without an overlap.
+  const backward = mergeRegions(before.toReversed(), mine.toReversed(), theirs.toReversed());
+  return isClean(backward) ? { ...backward, lines: backward.lines.toReversed() } : forward;
+}
+
+function isClean({ replacedByBoth, overlap }: MergedLines): boolean {
+  return replacedByBoth.length === 0 && overlap === undefined;
+}
+
+function mergeRegions(before: string[], mine: string[], theirs: string[]): MergedLines {
+  const parts: (readonly string[])[] = [];
+  const replacedByBoth: number[] = [];
+  let overlap: number | undefined;
+  for (const region of diff3MergeRegions(mine, before, theirs)) {
+    if (region.stable) {
+      parts.push(region.bufferContent);
+    } else if (region.aContent.join('') === region.bContent.join('')) {
+      parts.push(region.aContent);
+    } else if (region.aLength === region.oLength && region.bLength === region.oLength && isInPlace(region)) {
+      parts.push(mergeInPlace(region, replacedByBoth));
+    } else {
+      const merged = mergeNeighbors(region);
+      overlap ??= merged ? undefined : region.aStart + 1;
+      parts.push(merged ?? region.aContent);
+    }
+  }
+  return { lines: parts.flat(), replacedByBoth, overlap };
+}
+
+/** Returns true if both sides have only replaced lines, so that lines with the same index correspond. */
+function isInPlace({ aContent, oContent, bContent }: IUnstableRegion<string>): boolean {
+  return [aContent, bContent].every(side => listHunks(oContent, side).every(keepsLength));
+}
+
+function mergeInPlace(region: IUnstableRegion<string>, replacedByBoth: number[]): readonly string[] {
+  return region.aContent.map((own, index) => {
+    const old = region.oContent[index];
+    const other = region.bContent[index] as string;
+    if (own !== old && other !== old && own !== other) {
+      replacedByBoth.push(region.aStart + index + 1);
+    }
+    return own === old ? other : own;
+  });
+}
+
+/**
+ * Git also refuses changes that only touch each other. They are merged here if one of them replaces lines in place.
+ * Otherwise, a line that one side has added to a block could end up in the block before it, which the other has kept.
+ */
+function mergeNeighbors({ aContent, oContent, bContent }: IUnstableRegion<string>): readonly string[] | undefined {
+  const hunks = [...listHunks(oContent, aContent), ...listHunks(oContent, bContent)].sort(
+    (one, other) => one.start - other.start || one.end - other.end,
+  );
+  const parts: (readonly string[])[] = [];
+  let previous: Hunk | undefined;
+  for (const hunk of hunks) {
+    const copied = previous?.end ?? 0;
+    if (hunk.start < copied || (previous && hunk.start === copied && !keepsLength(previous) && !keepsLength(hunk))) {
+      return undefined;
+    }
+    parts.push(oContent.slice(copied, hunk.start), hunk.lines);
+    previous = hunk;
+  }
+  return [...parts.flat(), ...oContent.slice(previous?.end)];
+}
+
+function listHunks(before: string[], after: string[]): readonly Hunk[] {
+  return diffIndices(before, after).map(({ buffer1: [start, length], buffer2Content: lines }) => ({
+    start,
+    end: start + length,
+    lines,
+  }));
+}
+
+function keepsLength({ start, end, lines }: Hunk): boolean {
+  return end - start === lines.length;
+}
