@@ -60,10 +60,10 @@ export const maxBytes = 200_000;
 
 /**
  * Returns the input fields that agents can set. Paths are excluded, so that an agent reads only what a person has
- * opened for it.
+ * opened for it, and so are the options that reveal secrets.
  */
 export function agentFields(fields: Readonly<Record<string, InputField>>): readonly (readonly [string, InputField])[] {
-  return Object.entries(fields).filter(([, { type }]) => type !== 'file');
+  return Object.entries(fields).filter(([, { type, revealsSecrets }]) => type !== 'file' && !revealsSecrets);
 }
 
 const schemaTypes = { count: 'integer', flag: 'boolean', json: 'object', texts: 'array' } as const;

@@ -206,6 +206,8 @@ export interface InputField<T = unknown> {
   readonly shape: Shape<T>;
   readonly choices?: readonly string[];
   readonly isRequired?: boolean;
+  /** True if it makes the output contain secrets, so that agents must not set it. */
+  readonly revealsSecrets?: boolean;
   /** True if a `file` can be `-`, for `RunContext.readPipe`. */
   readonly takesPipe?: boolean;
   /** True if a command line takes it without an option name, in the order of the fields. */

@@ -105,7 +105,10 @@ export async function readShownContent(keyValue: KeyValue, context: RunContext):
 }
 
 /** Returns a value decrypted if possible, and otherwise as it is stored. It has its secrets, so never show it. */
-export async function readPlaintext(keyValue: KeyValue, { decrypt }: RunContext): Promise<Uint8Array> {
+export async function readPlaintext(
+  keyValue: Pick<KeyValue, 'key' | 'value'>,
+  { decrypt }: RunContext,
+): Promise<Uint8Array> {
   return (isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined) ?? keyValue.value;
 }
 

@@ -5,14 +5,13 @@ import { EtcdscopeError, throwIfAborted, throwUnless } from '#core/base/errors';
 import { type KeyRange, prefixRange } from '#core/base/keyRange';
 import { laterRevision } from '#core/base/keyValue';
 import { count, type Shape, type ShapeType } from '#core/base/shape';
-import type { WatchEvent, WatchOptions, WatchUpdate } from '#core/etcd/watchKeys';
+import type { WatchOptions, WatchUpdate } from '#core/etcd/watchKeys';
 import { settleAsFact } from '#core/health/fact';
 import { keyText } from '#core/keyspace/keyText';
 import { commonReadableParts } from '#core/keyspace/readableKeyspace';
-import type { DescribedChange } from '#core/kubernetes/describeChange';
-import { maxCreationDelay } from '#core/kubernetes/writeOrigin';
+import { currentRevision } from '#core/keyspace/readKey';
 import { buildTable, type TableColumn } from '#report/buildTable';
-import { changeWords, writerWords } from '#report/changeWords';
+import { writerWords } from '#report/changeWords';
 import { errorSentence } from '#report/errors/errorSentences';
 import { partsText } from '#report/errors/errorSubject';
 import { noKeysText, prefixFromInput } from '#report/keyInput';
@@ -20,11 +19,11 @@ import { numberText, numberTexts, shortened } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
 import { jsonLine } from '#report/writers/dataFormats';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
-import { describeWrite } from '../describeWrite';
 import { collectPage, headlineWithPage, type Listed, limitField, pageText } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
 import { resolveRevision } from '../resolveRevision';
 import type { ClusterSource } from '../source';
+import { describeEvent, type Write, type WriteOptions, writeWords } from './describeEvent';
 
 const defaultSeconds = 5;
 const maxSeconds = 60;
@@ -42,14 +41,12 @@ const input = inputOf({
     seconds,
   ),
   limit: limitField(),
+  includeSecrets: {
+    ...field.flag(l10n.t('Shows secret and binary values too. Everyone who can read the output can read them.')),
+    revealsSecrets: true,
+  },
 });
 type Input = ShapeType<typeof input>;
-
-interface Write extends Partial<DescribedChange> {
-  readonly type: 'put' | 'delete';
-  readonly key: Uint8Array;
-  readonly revision: bigint;
-}
 
 export interface Watched {
   readonly name: string;
@@ -72,6 +69,7 @@ async function* watch(
   input: Input,
   context: RunContext,
   onGap: (sentence: string) => void,
+  hasWholeValues = false,
 ): AsyncGenerator<Write | string> {
   throwIfAborted(context.signal);
   const { store, configuration } = source;
@@ -84,6 +82,12 @@ async function* watch(
   const since =
     input.since === undefined ? undefined : (await resolveRevision(store, input.since, context.signal)).revision;
   const newest = store.history.known?.revision ?? 0n;
+  const describing: WriteOptions = {
+    etcdPrefixes: store.etcdPrefixes,
+    replayedUpTo: since === undefined ? undefined : await currentRevision(store, context),
+    hasWholeValues,
+    includesSecrets: input.includeSecrets === true && !context.conceal,
+  };
   const reached = ranges.map(() => since ?? newest);
   const ended = new AbortController();
   const timer = input.seconds === undefined ? undefined : setTimeout(() => ended.abort(), input.seconds * 1000);
@@ -100,11 +104,8 @@ async function* watch(
     for await (const { index, item: updates } of interleave(watches)) {
       for (const update of updates) {
         if (update.type === 'put' || update.type === 'delete') {
-          const { key, value, previous, modRevision: revision, version } = update;
-          reached[index] = laterRevision(reached[index] ?? 0n, revision);
-          const isKnown = previous !== undefined || version === 1n;
-          const described = isKnown && (await describeWrite(key, previous?.value, value, store.etcdPrefixes, context));
-          yield createWrite(update, described, since);
+          reached[index] = laterRevision(reached[index] ?? 0n, update.modRevision);
+          yield await describeEvent(update, describing, context);
         } else if (update.type === 'progress') {
           reached[index] = laterRevision(reached[index] ?? 0n, update.revision);
         } else if (update.type !== 'confirmed') {
@@ -198,17 +199,6 @@ async function warnIfEmpty(
   }
 }
 
-function createWrite(
-  { type, key, modRevision: revision }: WatchEvent,
-  described: DescribedChange | false,
-  since: bigint | undefined,
-): Write {
-  // A restored object has the manager and the time of an earlier write.
-  const time = described && described.origin?.kind === 'writer' ? described.origin.time : undefined;
-  const isRestored = since === undefined && time !== undefined && time < Date.now() - maxCreationDelay;
-  return { type, key, revision, ...described, ...(isRestored && { origin: { kind: 'unknown' } }) };
-}
-
 function describeConnectionState(update: WatchUpdate, configuration: ClusterSource['configuration']): string {
   return update.type === 'reconnecting' ? errorSentence(update.error, { all: [{ configuration }] }) : '';
 }
@@ -221,11 +211,11 @@ function unfinishedText(): string {
   return l10n.t('Writes can be missing: the watch ended before the member confirmed that it had sent its history.');
 }
 
-function streamOf(lineOf: (write: Write) => string) {
+function streamOf(lineOf: (write: Write) => string, { hasWholeValues = false } = {}) {
   return async function* (source: ClusterSource, input: Input, context: RunContext) {
     let written = 0;
     let isInterrupted = false;
-    for await (const each of watch(source, input, context, gap => context.warn?.(gap))) {
+    for await (const each of watch(source, input, context, gap => context.warn?.(gap), hasWholeValues)) {
       if (typeof each !== 'string') {
         yield lineOf(each);
         if (++written === input.limit) {
@@ -276,16 +266,17 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
   report: watchedReport,
   formats: [jsonFormat(l10n.t('the writes, with their changed fields'))],
   preferredStream: 'text',
-  streams: { text: streamOf(textLine), jsonl: streamOf(jsonLine) },
+  streams: { text: streamOf(textLine), jsonl: streamOf(jsonLine, { hasWholeValues: true }) },
 };
 
 /** The columns of the report, which are also the fields of a line of the stream. */
 const writeColumns = [
+  { title: l10n.t('Time'), cell: ({ time }) => time ?? '-' },
   { title: l10n.t('Revision'), cell: ({ revision }) => String(revision) },
   { title: l10n.t('Type'), cell: ({ type }) => type },
   { title: l10n.t('Key'), cell: ({ key }) => keyText(key) },
   { title: l10n.t('Written by'), cell: ({ origin }) => writerWords(origin) },
-  { title: l10n.t('Change'), cell: ({ change, kind }) => (change ? changeWords({ change, kind }) : '') },
+  { title: l10n.t('Change'), cell: writeWords },
 ] satisfies readonly TableColumn<Write>[];
 
 function textLine(write: Write): string {
