@@ -5,7 +5,7 @@ const textColumns = ['NAME', 'KEY', 'OBJECT', 'MESSAGE'];
 const stateColumns = ['VALUE', 'STATUS', 'ENCRYPTION', 'TTL', 'LOCK'];
 const contextColumns = ['NAMESPACE', 'READY', 'LAST SEEN', 'REASON', 'RESTARTS', 'AGE', 'NODE'];
 /**
- * The columns that stay longest in a narrow page, in this order. The other ones of kubectl follow, and then the wide
+ * The columns that stay longest in a narrow page, in this order. Fields and the other ones of kubectl follow, and then the wide
  * ones.
  */
 const mainColumns = [...textColumns, ...stateColumns, ...contextColumns];

@@ -33,6 +33,8 @@ const problemMarks: Readonly<Record<ProblemState, { readonly icon: string; reado
   plaintext: { icon: icons.plaintext, label: l10n.t('Not encrypted at rest') },
 };
 
+const directoryMark = { icon: icons.directory, label: l10n.t('Directory') };
+
 /** Names often differ only at their end, so these columns are shortened in the middle. */
 const nameColumns = ['NAME', 'KEY', 'OBJECT'];
 /** These have the color of the problem of their row. */
@@ -113,7 +115,7 @@ export class TableGrid {
       fill: (cell, { cells }) => {
         const text = cells[index] ?? '';
         cell.classList.toggle('is-state', stateColumns.includes(name));
-        cell.classList.toggle('is-absent', /^<[^<>]+>$/.test(text));
+        cell.classList.toggle('is-absent', /^<[^<>]+>$|^\(hidden\)$/.test(text));
         if (nameColumns.includes(name)) {
           setCutText(cell.querySelector('div') ?? cell.appendChild(element('div', { class: 'cut-text' })), text);
         } else {
@@ -171,7 +173,7 @@ export class TableGrid {
     } else if (key === 'Delete') {
       host.post('deleteSelected');
     } else if (key === 'Escape') {
-      host.post('deselect');
+      host.post('escape');
     } else {
       return false;
     }
@@ -219,8 +221,8 @@ const markColumn: Column<TableRowView> = {
   isSortable: false,
   width: () => '28px',
   hint: ({ problem }) => (problem ? problemMarks[problem].label : ''),
-  fill: (cell, { problem }) => {
-    const mark = problem && problemMarks[problem];
+  fill: (cell, { problem, isDirectory }) => {
+    const mark = isDirectory ? directoryMark : problem && problemMarks[problem];
     if (cell.ariaLabel !== (mark?.label ?? null)) {
       setAttributes(cell, { 'aria-label': mark?.label });
       cell.replaceChildren(mark ? icon(mark.icon) : '');

@@ -6,7 +6,7 @@ import { l10n } from '../ui/l10n';
 
 export interface TableHeadingOptions {
   filter(text: string): void;
-  run(command: 'chooseKind' | 'chooseNamespace' | 'retry'): void;
+  run(command: 'chooseKind' | 'chooseNamespace' | 'chooseColumns' | 'toggleListing' | 'back' | 'retry'): void;
   /**
    * Called when the keyboard leaves the filter for the rows.
    * @param isAccepted False if the user has cleared it with Escape.
@@ -32,10 +32,7 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
     }
   };
   const field = textField({ label: l10n.t('Filter'), value: '', onInput: sendFilter });
-  setAttributes(field, {
-    maxlength: maxFilterLength,
-    title: l10n.t('Filter by text, !text, or labels such as app=web (/)'),
-  });
+  setAttributes(field, { maxlength: maxFilterLength });
   // The rows must match the filter before the user can select them.
   field.addEventListener('focusout', sendFilter);
   field.addEventListener('keydown', event => {
@@ -61,6 +58,14 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
   const connection = element('span', { class: 'connection muted ellipsis' });
   const kind = createSwitch(l10n.t('Switch the kind or the prefix (:)'), () => options.run('chooseKind'));
   const namespace = createSwitch(l10n.t('Switch the namespace'), () => options.run('chooseNamespace'));
+  const back = createIconButton(icons.back, l10n.t('Back (Escape)'), () => options.run('back'));
+  const asList = createIconButton(icons.asList, l10n.t('List the Keys of All Directories'), () =>
+    options.run('toggleListing'),
+  );
+  const asDirectories = createIconButton(icons.asDirectories, l10n.t('Group Keys by Directory'), () =>
+    options.run('toggleListing'),
+  );
+  const columns = createSwitch(l10n.t('Add or remove columns'), () => options.run('chooseColumns'));
   const count = element('span');
   const problems = problemStates.map(state => ({
     state,
@@ -78,8 +83,8 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
   const line = element(
     'div',
     { class: 'heading' },
-    element('h1', {}, connection, kind.button, namespace.button),
-    field,
+    element('h1', {}, back, connection, kind.button, namespace.button),
+    element('div', { class: 'tools' }, field, columns.button, asList, asDirectories),
     element('p', { class: 'counts number' }, selected, count, ...problems.map(({ button }) => button)),
   );
 
@@ -89,6 +94,13 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
       setText(connection, view.connection);
       kind.show(view.kind);
       namespace.show(view.namespace);
+      back.hidden = !view.canGoBack;
+      columns.show(view.hasValues ? l10n.t('Columns') : undefined);
+      asList.hidden = view.listing !== 'directories';
+      asDirectories.hidden = view.listing !== 'flat';
+      field.title = view.hasValues
+        ? l10n.t('Filter keys and values by text, !text, one|other, or a field such as status=0 (/)')
+        : l10n.t('Filter by text, !text, one|other, or labels such as app=web (/)');
       setText(count, view.count);
       for (const { state, button } of problems) {
         showText(button, view.problems.find(each => each.state === state)?.text);
@@ -118,6 +130,11 @@ function createSwitch(title: string, onClick: () => void) {
     setText(label, text ?? '');
   };
   return { button, show };
+}
+
+function createIconButton(svg: string, title: string, onClick: () => void): HTMLElement {
+  const options = { class: 'icon-button', title, hidden: true, attributes: { 'aria-label': title } };
+  return element('button', { ...options, on: { click: onClick } }, icon(svg));
 }
 
 /** Hides the element if there is no text. */

@@ -19,8 +19,11 @@ import exportIcon from '@vscode/codicons/src/icons/export.svg';
 import eye from '@vscode/codicons/src/icons/eye.svg';
 import eyeClosed from '@vscode/codicons/src/icons/eye-closed.svg';
 import fileBinary from '@vscode/codicons/src/icons/file-binary.svg';
+import folder from '@vscode/codicons/src/icons/folder.svg';
 import history from '@vscode/codicons/src/icons/history.svg';
 import info from '@vscode/codicons/src/icons/info.svg';
+import listFlat from '@vscode/codicons/src/icons/list-flat.svg';
+import listTree from '@vscode/codicons/src/icons/list-tree.svg';
 import loading from '@vscode/codicons/src/icons/loading.svg';
 import mortarBoard from '@vscode/codicons/src/icons/mortar-board.svg';
 import pass from '@vscode/codicons/src/icons/pass.svg';
@@ -68,4 +71,7 @@ export const icons = {
   pin,
   history,
   plaintext: unlock,
+  directory: folder,
+  asList: listFlat,
+  asDirectories: listTree,
 } as const;

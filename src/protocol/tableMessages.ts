@@ -19,6 +19,7 @@ export interface TableRowView {
   /** The words that the conditions of its menu match, as those of a row of the tree. */
   readonly tokens: string;
   readonly isSelected: boolean;
+  readonly isDirectory: boolean;
 }
 
 export interface TableColumnView {
@@ -65,6 +66,12 @@ export interface TableHeadingView {
   readonly retryLabel: string | undefined;
   /** What is shown instead of an empty list. */
   readonly emptyText: string;
+  /** True if the tab has shown a different kind or directory before. */
+  readonly canGoBack: boolean;
+  /** True if the rows are keys of an application, whose fields can be columns. */
+  readonly hasValues: boolean;
+  /** How the keys within directories are listed; undefined if there are none. */
+  readonly listing: 'directories' | 'flat' | undefined;
 }
 
 export interface TableFrame {
@@ -114,7 +121,11 @@ export const table = contract({
       select: record({ row: count, mode: selectionMode }),
       move: record({ step, isExtending: flag }),
       selectAll: nothing,
-      deselect: nothing,
+      /** Takes one step back: clears a selection of several rows or the filter, or returns to the previous table. */
+      escape: nothing,
+      back: nothing,
+      chooseColumns: nothing,
+      toggleListing: nothing,
       open: record({ row: count }),
       openActive: nothing,
       deleteSelected: nothing,

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { compareBytes } from '#core/base/bytes';
 import type { ShapeType } from '#core/base/shape';
 import { countKeys } from '#core/keyspace/countKeys';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import type { LevelChild, LevelCursor } from '#core/keyspace/levelChild';
 import { listLevel } from '#core/keyspace/listLevel';
@@ -84,32 +85,57 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
   report: listingView,
   formats: [jsonFormat(l10n.t('the entries of a page'))],
   preferredStream: 'name',
-  streams: { name: streamNames },
+  streams: { name: streamNames, wide: streamWideTable },
 };
 
 /** Yields the keys and directories of a level, one in each line. */
 export async function* streamNames(source: Source, input: Input, context: RunContext): AsyncGenerator<string> {
-  const { prefix, ...level } = chooseLevel(source, input, context);
-  const { signal } = context;
-  const reader = await namedReader(source.reader, input.at, context);
-  const note = await zeroDelimitedText(reader, prefix);
-  if (note) {
-    context.warn?.(note);
-  }
-  if (prefix.length > 0 && (await countKeys(reader, prefix, { signal })) === 0) {
-    context.warn?.(noKeysText(prefix));
-  }
-  if (input.recursive && input.limit === undefined && !level.from) {
-    for await (const { keys } of walkKeys(reader, prefix, { signal })) {
+  const { prefix, from } = chooseLevel(source, input, context);
+  const reader = await openListedReader(source, prefix, input, context);
+  if (input.recursive && input.limit === undefined && !from) {
+    for await (const { keys } of walkKeys(reader, prefix, { signal: context.signal })) {
       yield linesOf(keys);
     }
     return;
   }
+  for await (const { children } of listPages(source, reader, input, context)) {
+    yield linesOf(children.map(({ key }) => key));
+  }
+}
+
+async function* streamWideTable(source: Source, input: Input, context: RunContext): AsyncGenerator<string> {
+  const { prefix } = chooseLevel(source, input, context);
+  const reader = await openListedReader(source, prefix, input, context);
+  const { formatWideListing } = await import('./wideListing');
+  yield* formatWideListing(reader, listPages(source, reader, input, context), context);
+}
+
+/** Returns the reader of a stream, after a warning if the prefix is probably not the one that the user means. */
+async function openListedReader(
+  source: Source,
+  prefix: Uint8Array,
+  { at }: Input,
+  context: RunContext,
+): Promise<KeyspaceReader> {
+  const reader = await namedReader(source.reader, at, context);
+  const note = await zeroDelimitedText(reader, prefix);
+  if (note) {
+    context.warn?.(note);
+  }
+  if (prefix.length > 0 && (await countKeys(reader, prefix, { signal: context.signal })) === 0) {
+    context.warn?.(noKeysText(prefix));
+  }
+  return reader;
+}
+
+/** Yields all pages of a level, or only the first one if the input has a limit. */
+async function* listPages(source: Source, reader: KeyspaceReader, input: Input, context: RunContext) {
+  const { prefix, ...level } = chooseLevel(source, input, context);
   let next: LevelCursor | undefined;
   do {
     const limit = input.limit ?? maxChildren;
-    const page = await listLevel(reader, prefix, { ...level, limit, signal, next });
-    yield linesOf(page.children.map(({ key }) => key));
+    const page = await listLevel(reader, prefix, { ...level, limit, signal: context.signal, next });
+    yield page;
     next = page.next;
   } while (next && input.limit === undefined);
   if (next) {

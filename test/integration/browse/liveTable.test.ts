@@ -5,11 +5,15 @@ import { prefixRange } from '#core/base/keyRange';
 import { formatLeaseId } from '#core/base/keyValue';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
+import { listLevel } from '#core/keyspace/listLevel';
 import { findLockName, findLocks } from '#core/keyspace/locks';
-import { currentRevision } from '#core/keyspace/readKey';
+import { currentRevision, readKey } from '#core/keyspace/readKey';
 import { parseLabelSelector } from '#core/kubernetes/labelSelectors';
 import { measureCell } from '#core/kubernetes/tableCells';
 import type { TableRowView, TableSort } from '#protocol/tableMessages';
+import { keysText } from '#report/messageText';
+import { runCommandLine } from '#test/support/commandLine';
+import { createRoute } from '#test/support/demo/applicationKeys';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { watchersOf } from '#test/support/etcd/watchers';
 import { eventually } from '#test/support/eventually';
@@ -194,19 +198,20 @@ describe('a live table', function () {
       }
     };
     await open('/app/');
+    table.setView({ isFlat: true });
     for (let round = 0; round < 16; round++) {
       await disturb(round, changeKeys);
       const { locks } = await findLocks(writer, { prefix });
       const expected = (await writer.range(prefixRange(prefix))).keyValues.map(stored => {
         const name = latin1FromBytes(stored.key).slice(prefix.length);
         const value = latin1FromBytes(stored.value);
-        const short = name === 'password' && value !== '' ? '<not shown>' : value;
+        const short = name === 'password' ? '(hidden)' : value.trim();
         const lock = locks.find(each => latin1FromBytes(each.name) === findLockName(stored)?.replace(/\/$/, ''));
         const role = lock?.keys[0]?.createRevision === stored.createRevision ? 'holder' : 'waiting';
         const hours = 10 * (leases.indexOf(stored.lease) + 1);
         const ofLease =
           stored.lease === 0n ? ['', '', ''] : [`${hours}h`, lock ? role : '', formatLeaseId(stored.lease)];
-        return [name, value.length > 60 ? `<${value.length} B>` : short, ...ofLease];
+        return [name, short, ...ofLease];
       });
       await eventually(
         `round ${round}`,
@@ -218,6 +223,95 @@ describe('a live table', function () {
         30_000,
       );
     }
+  });
+
+  it('has the directories and the fields of a fresh read @slow', async () => {
+    const random = seededRandom(142);
+    const changeRoutes = async () => {
+      for (let count = 0; count < 8; count++) {
+        const { key, value } = createRoute(random.below(12));
+        const name = bytesFromText(key.replace('/routes/', random.pick(['/', '/', '/old/', '/new/a/'])));
+        if (random.below(3) === 0) {
+          await writer.delete(name);
+        } else {
+          await writer.put(name, bytesFromText(value));
+        }
+      }
+    };
+    await open('/gateway/');
+    table.setView({ fields: [['name'], ['upstream', 'type']] });
+    for (let round = 0; round < 16; round++) {
+      await disturb(round, changeRoutes);
+      const { children } = await listLevel(writer, bytesFromText('/gateway/'), { limit: 100 });
+      const expected: string[][] = [];
+      for (const { key, name, isLeaf, count } of children) {
+        const route = isLeaf && JSON.parse(latin1FromBytes((await readKey(writer, key))?.value ?? assert.fail()));
+        expected.push(route ? [name, route.name, 'roundrobin', ''] : [`${name}/`, '', '', `<${keysText(count)}>`]);
+      }
+      const readCells = () => shownRows().map(({ cells }) => cells.slice(0, 4));
+      await eventually(`round ${round}`, () => assert.deepEqual(readCells(), expected), 30_000);
+    }
+  });
+
+  it('shows the fields that tell routes apart, as `list -o wide` does, and searches their values', async () => {
+    for (const { key, value } of Array.from({ length: 40 }, (_, index) => createRoute(index))) {
+      await writer.put(bytesFromText(`/one${key}`), bytesFromText(value));
+    }
+    await open('/one/gateway/routes/');
+    await eventually('the rows', () => assert.equal(shownRows().length, 40));
+    const titles = table.columns.filter(({ length }) => length > 0).map(({ name }) => name);
+    assert.deepEqual(titles, ['KEY', 'name', 'uri', 'methods', 'status']);
+    const { stdout } = await runCommandLine([
+      'list',
+      '/one/gateway/routes/',
+      '-o',
+      'wide',
+      '--endpoints',
+      etcd.endpoints.join(),
+    ]);
+    const [head, ...lines] = stdout
+      .trimEnd()
+      .split('\n')
+      .map(line => line.split(/ +/));
+    assert.deepEqual(head, [...titles, 'LEASE', 'REVISION']);
+    assert.deepEqual(
+      lines.map(cells => cells.slice(1, 5)),
+      shownRows().map(({ cells }) => cells.slice(1, 5)),
+    );
+    const counts = {
+      'payments.shop': 3,
+      'limit-count': 13,
+      'status=0': 5,
+      'cart-list|cart1-list': 2,
+      '!methods=get': 13,
+    };
+    for (const [filter, count] of Object.entries(counts)) {
+      table.setFilter(filter);
+      assert.equal(shownRows().length, count, filter);
+    }
+  });
+
+  it('searches the keys within directories, and says which values it could not search', async () => {
+    const values = {
+      'a/one': 'needle',
+      'a/b/two': 'x: needle\ntoken: y\n',
+      'a/bytes': '\0needle',
+      'a/password': 'needle',
+      large: 'needle'.repeat(20_000),
+    };
+    for (const [name, value] of Object.entries(values)) {
+      await writer.put(bytesFromText(`/gaps/${name}`), bytesFromText(value));
+    }
+    await open('/gaps/');
+    const names = () => shownRows().map(({ cells }) => cells[0]);
+    await eventually('the rows', () => assert.deepEqual(names(), ['a/', 'large']));
+    assert.equal(summarizeRows(table).count, '5 keys');
+    table.setFilter('needle');
+    assert.deepEqual(names(), ['a/b/two', 'a/one']);
+    assert.equal(
+      summarizeRows(table).notice,
+      'Not searched: the large values of 1 key; the binary values of 1 key; the hidden values of 1 key; the hidden fields of 1 key.',
+    );
   });
 
   it('notices that a lease was renewed @slow', async () => {

@@ -1,4 +1,4 @@
-import { textFromBytes } from '#core/base/bytes';
+import { latin1FromBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
 import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
 import { decodeForTable, findBuiltInTable, summarizeRow } from '#core/kubernetes/builtInTables';
@@ -9,9 +9,12 @@ import { FieldSelection } from '#core/kubernetes/fieldSelection';
 import { isUndecodable } from '#core/kubernetes/fieldTypes';
 import { hideCredentials } from '#core/kubernetes/hideCredentials';
 import { type JsonValue, objectsAt, textAt } from '#core/kubernetes/json';
+import { maskValue } from '#core/kubernetes/maskValue';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
-import { isSecretText, wholeObject } from '#core/kubernetes/shownValue';
+import { wholeObject } from '#core/kubernetes/shownValue';
 import type { ObjectSummary } from '#core/kubernetes/tableLayout';
+import { valueLine } from '#core/kubernetes/valueLine';
+import { findValueName, isIdentifier } from '#core/kubernetes/valueNames';
 import type { ConnectionKey } from '#report/connectionConfiguration';
 import type { AtRestValues, OpenOptions } from '../../encryption/shared/atRestValues';
 
@@ -19,6 +22,8 @@ import type { AtRestValues, OpenOptions } from '../../encryption/shared/atRestVa
 export interface ObjectDetails extends Pick<ObjectSummary, 'status' | 'health'> {
   /** Only for keys outside of Kubernetes: the value, if it is short and not secret. */
   readonly preview?: string;
+  /** Replaces `preview` if the key ends with a mere id: the name that its value has. */
+  readonly valueName?: string;
   readonly hasLease?: boolean;
   /** Milliseconds since 1970. */
   readonly createdAt?: number;
@@ -109,20 +114,32 @@ function readState(
   return status ? { status: hideCredentials(status.slice(0, maxStatusLength)).slice(0, maxPreviewBytes), health } : {};
 }
 
-export const maxPreviewBytes = 60;
+const maxPreviewBytes = 60;
 /** Characters of a status that are searched for credentials. */
 const maxStatusLength = 1024;
 
 /** Returns the details of a key that is no object of Kubernetes; undefined if it has none. */
-export function detailsOfPlainKey(
-  { key, value, lease }: KeyValue,
+export function detailsOfPlainKey(stored: KeyValue, etcdPrefixes: EtcdPrefixes): ObjectDetails | undefined {
+  const details = { ...previewValue(stored, etcdPrefixes), ...(stored.lease !== 0n && { hasLease: true }) };
+  return Object.keys(details).length > 0 ? details : undefined;
+}
+
+function previewValue(
+  { key, value }: KeyValue,
   etcdPrefixes: EtcdPrefixes,
-): ObjectDetails | undefined {
-  const text = (value.length <= maxPreviewBytes && textFromBytes(value)?.trimEnd()) || '';
-  const isShown = /^\P{Cc}+$/u.test(text) && !isSecretText(key, text, etcdPrefixes);
-  return isShown || lease !== 0n
-    ? { ...(isShown && { preview: text }), ...(lease !== 0n && { hasLease: true }) }
-    : undefined;
+): Pick<ObjectDetails, 'preview' | 'valueName'> {
+  const isShort = value.length <= maxPreviewBytes;
+  const endsWithId = isIdentifier(/[^/:]*$/.exec(latin1FromBytes(key.subarray(-200)))?.[0] ?? '');
+  if (!isShort && !endsWithId) {
+    return {};
+  }
+  const masked = maskValue(key, value, etcdPrefixes);
+  const valueName = endsWithId && masked.kind === 'fields' ? findValueName(masked.fields) : undefined;
+  if (valueName !== undefined) {
+    return { valueName };
+  }
+  const preview = isShort && !(masked.kind === 'fields' && masked.hasHiddenParts) && valueLine(masked);
+  return preview ? { preview } : {};
 }
 
 function controllerOf(owners: JsonValue | undefined): string | undefined {

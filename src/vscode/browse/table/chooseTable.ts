@@ -22,6 +22,8 @@ interface PrefixChoice extends vscode.QuickPickItem {
   readonly prefix?: Uint8Array;
   /** What kubectl accepts for it, in lower case. */
   readonly names?: readonly string[];
+  /** For a kind with namespaces, the prefix of its objects in all of them. */
+  readonly directory?: Uint8Array | undefined;
 }
 
 /** Kubernetes supports 10,000 namespaces. */
@@ -62,7 +64,7 @@ function askKind(
   let kinds: readonly PrefixChoice[] | undefined;
   let isAccepted = false;
   pick.title = title;
-  pick.placeholder = l10n.t('Choose a kind, or type a prefix');
+  pick.placeholder = l10n.t('Choose a kind, type a kind and a namespace such as "po shop", or type a prefix');
   pick.busy = true;
   const answer = new Promise<PrefixChoice | undefined>((resolve, reject) => {
     const update = () => {
@@ -95,11 +97,28 @@ function askKind(
   });
 }
 
+/** `po shop` and `po all` as in k9s, and `po -n shop` and `po -A` as in kubectl. */
+const kindInNamespace = /^([a-z][a-z\d.-]*)\s+(?:-n\s+)?(-a|[a-z\d][a-z\d-]{0,62})$/;
+
+function moveToNamespace(kind: PrefixChoice, namespace: string): PrefixChoice {
+  const { directory } = kind;
+  if (!directory) {
+    return kind;
+  }
+  if (namespace === 'all' || namespace === '-a') {
+    return { ...kind, description: l10n.t('All namespaces'), prefix: directory };
+  }
+  const description = l10n.t('Namespace {0}', namespace);
+  return { ...kind, description, prefix: concatBytes(directory, bytesFromText(`${namespace}/`)) };
+}
+
 /**
  * Returns the choices for a text, the best first. VS Code's own matching would take `rs` for HorizontalPodAutoscalers.
  */
-function listChoices(kinds: readonly PrefixChoice[], text: string): readonly PrefixChoice[] {
-  const word = text.trim().toLowerCase();
+function listChoices(allKinds: readonly PrefixChoice[], text: string): readonly PrefixChoice[] {
+  const [, kindWord, namespace] = kindInNamespace.exec(text.trim().toLowerCase()) ?? [];
+  const word = kindWord ?? text.trim().toLowerCase();
+  const kinds = namespace === undefined ? allKinds : allKinds.map(kind => moveToNamespace(kind, namespace));
   const named = kinds.filter(({ names }) => names?.includes(word));
   if (named.length > 0) {
     return named.map(kind => ({ ...kind, alwaysShow: true }));
@@ -123,7 +142,7 @@ async function listKinds(
   }
   const registries = (await knownRegistries(reader)).map(prefix => bytesFromText(`${prefix}/`));
   const { namespaced, clusterWide } = await readOutline(reader, registries, { signal });
-  const createChoice = ({ key }: LevelChild, within: string | undefined): PrefixChoice[] => {
+  const createChoice = ({ key }: LevelChild, isNamespaced: boolean): PrefixChoice[] => {
     const place = findObjectsPlace(key, etcdPrefixes);
     if (!place) {
       return [];
@@ -136,13 +155,14 @@ async function listKinds(
         description: [...shortNames, shortened(keyText(key))].join(' · '),
         names: [...shortNames, resource, resource.replace(/s$/, '')],
         iconPath: new vscode.ThemeIcon(appearanceOfResource(key, etcdPrefixes).icon),
-        prefix: within === undefined ? key : concatBytes(key, bytesFromText(`${within}/`)),
+        prefix: isNamespaced && namespace !== undefined ? concatBytes(key, bytesFromText(`${namespace}/`)) : key,
+        directory: isNamespaced ? key : undefined,
       },
     ];
   };
   return [
-    ...namespaced.flatMap(directory => createChoice(directory, namespace)),
-    ...clusterWide.flatMap(directory => createChoice(directory, undefined)),
+    ...namespaced.flatMap(directory => createChoice(directory, true)),
+    ...clusterWide.flatMap(directory => createChoice(directory, false)),
   ].sort((one, other) => one.label.localeCompare(other.label));
 }
 

@@ -1,13 +1,18 @@
 import * as l10n from '@vscode/l10n';
+import type { ColumnPath } from '#capabilities/browse/shared/valueColumns';
+import type { SearchGap } from '#capabilities/browse/shared/valueRows';
 import { currentStore } from '#capabilities/source';
 import { DisposableOwner } from '#core/base/disposable';
 import { LiveRows, type RowChange, type RowsFreshness } from '#core/etcd/liveRows';
 import { type Cell, cellText, formatKubectlDuration } from '#core/kubernetes/tableCells';
 import { noneCell } from '#core/kubernetes/tableLayout';
 import type { Step, TableColumnView, TableRowsView, TableRowView, TableSort } from '#protocol/tableMessages';
+import { DirectoryRows } from './directoryRows';
+import { FieldColumns } from './fieldColumns';
+import type { KeyView } from './keyViews';
 import { LockQueues } from './lockQueues';
 import { RemainingTimes } from './remainingTimes';
-import type { RowCells, TableRow } from './rowCells';
+import type { ContentColumn, RowCells, TableRow } from './rowCells';
 import { parseRowFilter } from './rowFilter';
 import { type ListEntry, RowList } from './rowList';
 import { RowSelection } from './rowSelection';
@@ -33,18 +38,28 @@ export class LiveTable extends DisposableOwner {
   readonly selection: RowSelection = new RowSelection(this.list);
   private readonly live: LiveRows<RowCells>;
   private readonly locks = new LockQueues();
+  private readonly directories = new DirectoryRows();
+  /** Undefined if the keys are objects. */
+  private readonly fields: FieldColumns | undefined;
+  private allColumns: readonly ContentColumn[] = [];
+  private readonly gaps = new Map<SearchGap, number>();
   private readonly remainingTimes: RemainingTimes | undefined;
   /**
    * The characters of the longest cell of each column. They never shrink, so that nothing moves sideways when a row
    * goes.
    */
-  private readonly lengths: number[];
+  private lengths: number[] = [];
   private generation = nextGeneration++;
   private visibleRows = 40;
   private mustScroll = true;
   private isFollowing = false;
+  private wantedSort: TableSort | undefined;
   private currentSort: TableSort | undefined;
+  private filterText = '';
   private hasValidFilter = true;
+  private listsAllKeys = false;
+  /** The id of the row that gets the cursor as soon as it has been read. */
+  private awaitedRow: string | undefined;
 
   /**
    * Reads nothing before {@link follow}.
@@ -55,17 +70,17 @@ export class LiveTable extends DisposableOwner {
     onChange: () => void,
   ) {
     super();
-    const { source, summarize, wantsValue, columns } = content;
+    const { source, summarize, wantsValue, place } = content;
     const store = currentStore(source);
-    this.lengths = columns.map(({ isOptional }) => (isOptional ? 0 : 1));
+    this.fields = place ? undefined : new FieldColumns();
+    this.arrangeColumns();
+    this.setFilter('');
     this.remainingTimes = store && this.disposables.add(new RemainingTimes(store.leases, onChange));
     this.live = this.disposables.add(
       new LiveRows({ reader: source.reader, store, summarize, wantsValue, maxRows: maxLiveRows }),
     );
     this.live.onDidChange(changes => {
-      for (const change of changes) {
-        this.take(change);
-      }
+      this.takeAll(changes);
       onChange();
     });
   }
@@ -88,8 +103,36 @@ export class LiveTable extends DisposableOwner {
     return this.hasValidFilter;
   }
 
+  get isFiltered(): boolean {
+    return this.filterText.trim() !== '';
+  }
+
+  /** True if the user has chosen to list the keys of all directories. */
+  get isFlat(): boolean {
+    return this.listsAllKeys;
+  }
+
+  get hasDirectories(): boolean {
+    return this.directories.size > 0;
+  }
+
+  /** The number of all keys that have been read, also of those within directories. */
+  get keyCount(): number {
+    return this.live.rows.size;
+  }
+
+  /** How many values the filter cannot search completely, by the reason. */
+  get searchGaps(): ReadonlyMap<SearchGap, number> {
+    return this.gaps;
+  }
+
+  /** The fields that are columns; undefined if the keys are objects. */
+  get fieldColumns(): readonly ColumnPath[] | undefined {
+    return this.fields?.paths;
+  }
+
   get columns(): readonly TableColumnView[] {
-    return this.content.columns.map(({ name, isWide = false, isReadOnScreen }, index) => ({
+    return this.allColumns.map(({ name, isWide = false, isReadOnScreen }, index) => ({
       name,
       length: this.lengths[index] ?? 0,
       isWide,
@@ -110,23 +153,50 @@ export class LiveTable extends DisposableOwner {
     this.live.pause();
   }
 
-  /** An invalid filter matches no row. */
+  /** A filter also searches the keys within directories, and lists them instead. An invalid filter matches no row. */
   setFilter(text: string): void {
     const matches = parseRowFilter(text, this.content.place !== undefined);
+    this.filterText = text;
     this.hasValidFilter = matches !== undefined;
-    this.list.setFilter(matches ?? (() => false));
+    this.list.setFilter(row => this.isListed(row) && matches?.(row) === true);
+    if (this.hasDirectories) {
+      this.arrangeColumns();
+      for (const { row } of this.list.slice()) {
+        this.measure(row.cells);
+      }
+    }
     this.restart();
   }
 
-  /** Takes the default order if the table has no such column. */
+  /** Takes the default order while the table has no such column. */
   setSort(wanted: TableSort | undefined): void {
-    const { columns, defaultSort } = this.content;
     const findColumn = (sort: TableSort | undefined) =>
-      columns.findIndex(({ name, isReadOnScreen }) => name === sort?.column && !isReadOnScreen);
-    const sort = findColumn(wanted) >= 0 ? wanted : defaultSort;
+      this.allColumns.findIndex(({ name, isReadOnScreen }) => name === sort?.column && !isReadOnScreen);
+    const sort = findColumn(wanted) >= 0 ? wanted : this.content.defaultSort;
+    this.wantedSort = wanted;
     this.currentSort = sort;
     this.list.setOrder(sort && { column: findColumn(sort), isDescending: sort.isDescending });
     this.restart();
+  }
+
+  /** Sets the columns of a table of keys, and whether it has rows for directories. */
+  setView({ fields, isFlat = false }: Pick<KeyView, 'fields' | 'isFlat'>): void {
+    this.fields?.choose(fields);
+    if (isFlat !== this.listsAllKeys) {
+      this.listsAllKeys = isFlat;
+      this.fields?.clearSample();
+      for (const row of this.live.rows.values()) {
+        this.addToSample(row);
+      }
+      this.fields?.update(true);
+      this.setFilter(this.filterText);
+    }
+    this.rebuildRows();
+  }
+
+  /** Moves the cursor to a row as soon as that has been read, unless the user has moved it by then. */
+  awaitRow(id: string | undefined): void {
+    this.awaitedRow = id;
   }
 
   /** Takes what the page shows. Its position does not count if it is that in an earlier list. */
@@ -144,9 +214,13 @@ export class LiveTable extends DisposableOwner {
 
   /** Moves the selection, and scrolls to it. */
   move(step: Step, isExtending: boolean): void {
-    const { list, selection, visibleRows } = this;
-    selection.move(step, visibleRows, isExtending);
-    const { active } = selection;
+    this.selection.move(step, this.visibleRows, isExtending);
+    this.scrollToCursor();
+  }
+
+  private scrollToCursor(): void {
+    const { list, visibleRows } = this;
+    const { active } = this.selection;
     // The top row can be partly hidden.
     if (active !== undefined && (active <= list.top || active >= list.top + visibleRows)) {
       list.top = Math.min(active, Math.max(list.top, active - visibleRows + 1));
@@ -181,14 +255,22 @@ export class LiveTable extends DisposableOwner {
   }
 
   private drawRow(entry: ListEntry, ofConnection: string, now: number): TableRowView {
-    const { cells, problem, tokens, lease } = entry.row.cells;
+    const { cells, problem, tokens, lease, isDirectory = false } = entry.row.cells;
     const texts = cells.map(cell => cellText(cell, now));
     const remaining = lease === undefined ? undefined : this.remainingTimes?.findRemaining(lease);
     if (remaining !== undefined) {
-      texts[this.content.columns.indexOf(timeToLiveColumn)] = formatKubectlDuration(remaining);
+      texts[this.allColumns.indexOf(timeToLiveColumn)] = formatKubectlDuration(remaining);
     }
     const isSelected = this.selection.has(entry);
-    return { id: entry.id, cells: texts, problem, tokens: `key ${ofConnection} ${tokens}`, isSelected };
+    const kind = isDirectory ? 'prefix' : 'key';
+    return {
+      id: entry.id,
+      cells: texts,
+      problem,
+      tokens: `${kind} ${ofConnection} ${tokens}`,
+      isSelected,
+      isDirectory,
+    };
   }
 
   private restart(): void {
@@ -197,29 +279,99 @@ export class LiveTable extends DisposableOwner {
     this.selection.forgetPlaces();
   }
 
+  private isListed({ directory, isDirectory }: RowCells): boolean {
+    return this.listsAllKeys || this.isFiltered ? !isDirectory : directory === undefined;
+  }
+
+  private addToSample({ cells }: TableRow): void {
+    if (this.listsAllKeys || !cells.directory) {
+      this.fields?.addToSample(cells);
+    }
+  }
+
+  private takeAll(changes: readonly RowChange<RowCells>[]): void {
+    for (const change of changes) {
+      this.take(change);
+    }
+    if (this.fields?.update(this.freshness.kind === 'reading')) {
+      this.rebuildRows();
+    }
+    const awaited = this.awaitedRow === undefined ? undefined : this.list.findByKey(this.awaitedRow);
+    if (awaited && this.selection.active === undefined) {
+      this.selection.select(awaited, 'only');
+      this.scrollToCursor();
+    }
+    if (awaited || this.freshness.kind !== 'reading') {
+      this.awaitedRow = undefined;
+    }
+  }
+
   private take({ id, before, after }: RowChange<RowCells>): void {
+    this.countGap(before, -1);
+    this.countGap(after, 1);
     for (const row of this.locks.replace(before, after)) {
       this.put(row);
     }
-    if (after) {
-      this.put(after);
+    this.replaceRow(id, after);
+    const directory = this.directories.replace(before, after);
+    if (directory) {
+      this.replaceRow(directory.id, directory.row);
+    }
+    if (after && !before) {
+      this.addToSample(after);
+    }
+  }
+
+  private countGap(row: TableRow | undefined, change: number): void {
+    const gap = row?.cells.value?.gap;
+    if (gap) {
+      this.gaps.set(gap, (this.gaps.get(gap) ?? 0) + change);
+    }
+  }
+
+  private replaceRow(id: string, row: TableRow | undefined): void {
+    if (row) {
+      this.put(row);
     } else {
       this.list.remove(id);
     }
   }
 
-  private put(read: TableRow): void {
-    const row = read.cells.lock === undefined ? read : this.addLockRole(read);
-    for (const [index, cell] of row.cells.cells.entries()) {
-      this.lengths[index] = Math.max(this.lengths[index] ?? 0, measureLength(cell));
-    }
-    this.list.put(row);
+  private arrangeColumns(): void {
+    const { columns } = this.content;
+    this.allColumns = this.fields?.insertColumns(columns) ?? columns;
+    this.lengths = this.allColumns.map(({ isOptional }) => (isOptional ? 0 : 1));
   }
 
-  private addLockRole(row: TableRow): TableRow {
+  /** Gives all rows the cells of different columns. The selection stays. */
+  private rebuildRows(): void {
+    this.list.setOrder(undefined);
+    this.arrangeColumns();
+    for (const row of [...this.live.rows.values(), ...this.directories.rows]) {
+      this.put(row);
+    }
+    this.setSort(this.wantedSort);
+  }
+
+  private put(read: TableRow): void {
+    const withLock = read.cells.lock === undefined ? read.cells : this.addLockRole(read);
+    const cells = this.fields?.insertCells(withLock) ?? withLock;
+    this.list.put(cells === read.cells ? read : { ...read, cells });
+    // The keys within directories would add columns that no row on screen fills.
+    if (this.isListed(cells)) {
+      this.measure(cells);
+    }
+  }
+
+  private measure({ cells }: RowCells): void {
+    for (const [index, cell] of cells.entries()) {
+      this.lengths[index] = Math.max(this.lengths[index] ?? 0, measureLength(cell));
+    }
+  }
+
+  private addLockRole(row: TableRow): RowCells {
     const role = this.locks.isHolder(row) ? l10n.t('holder') : l10n.t('waiting');
-    const cells = row.cells.cells.with(this.content.columns.indexOf(lockColumn), role);
-    return { ...row, cells: { ...row.cells, cells } };
+    return { ...row.cells, cells: row.cells.cells.with(this.content.columns.indexOf(lockColumn), role) };
   }
 }
 

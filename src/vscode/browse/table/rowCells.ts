@@ -1,3 +1,4 @@
+import type { ValueRow } from '#capabilities/browse/shared/valueRows';
 import type { LiveRow } from '#core/etcd/liveRows';
 import type { JsonObject } from '#core/kubernetes/json';
 import type { Cell } from '#core/kubernetes/tableCells';
@@ -18,6 +19,20 @@ export interface RowCells {
   readonly lease?: bigint | undefined;
   /** The name of the lock that the key holds or waits for, as `findLockName` returns it. */
   readonly lock?: string | undefined;
+  /** Present if the key is no object. Its cells are not in `cells` before `FieldColumns` inserts them. */
+  readonly value?: ValueRow | undefined;
+  /** Present if the key is within a directory of the table's prefix, whose row then replaces that of the key. */
+  readonly directory?: RowDirectory | undefined;
+  /** True for the row of a directory. Its key is the prefix of the directory. */
+  readonly isDirectory?: boolean;
+}
+
+export interface RowDirectory {
+  /** With its delimiter, such as `routes/`. */
+  readonly name: string;
+  /** The bytes of the key that are the prefix of the directory. */
+  readonly prefixLength: number;
+  readonly tokens: string;
 }
 
 export type TableRow = LiveRow<RowCells>;

@@ -11,6 +11,8 @@ const selectorOption = /(?:^|\s)-l\s/;
 /**
  * Reads the filter of a table. A row must match all of its terms:
  * - `web`: a cell contains the text, in any case. Ages do not count, because a row would then match only for a moment.
+ *   The value of an application's key counts too, with each field as `path=value`, so `status=0` finds a field.
+ * - `web|cart`: either of the texts.
  * - `is:unhealthy`: the row has this state.
  * - `!web`, `!is:unhealthy`: the opposite.
  * - `app=web`, `tier in (a,b)`: a label selector. So is everything after `-l`, such as `-l !canary`.
@@ -59,5 +61,9 @@ function parseWord(typed: string): RowFilter {
   if (state) {
     return ({ problem }) => problem === state;
   }
-  return ({ cells }) => cells.some(cell => typeof cell === 'string' && cell.toLowerCase().includes(word));
+  // While the user types `web|`, the empty text must not match every row.
+  const alternatives = word === '|' ? [word] : word.split('|').filter(each => each !== '');
+  const contains = (text: string) => alternatives.some(each => text.includes(each));
+  return ({ cells, value }) =>
+    contains(value?.searchText ?? '') || cells.some(cell => typeof cell === 'string' && contains(cell.toLowerCase()));
 }

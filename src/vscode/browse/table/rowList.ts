@@ -84,6 +84,12 @@ export class RowList {
     return entry?.isShown ? entry : undefined;
   }
 
+  /** Like {@link find}, by the id of its row. */
+  findByKey(key: string): ListEntry | undefined {
+    const entry = this.byKey.get(key);
+    return entry?.isShown ? entry : undefined;
+  }
+
   /**
    * Returns the number of an entry. For one that is no longer shown, that is the number of the row that has taken its
    * place.

@@ -3,23 +3,24 @@
 import * as l10n from '@vscode/l10n';
 import { openObjectRows } from '#capabilities/browse/shared/objectRows';
 import { findAgeTime } from '#capabilities/browse/shared/objectTables';
+import { readValueRow } from '#capabilities/browse/shared/valueRows';
 import type { RunContext } from '#capabilities/capability';
-import { detailsOfPlainKey, detailsOfValue, maxPreviewBytes } from '#capabilities/keys/shared/objectDetails';
+import { detailsOfValue } from '#capabilities/keys/shared/objectDetails';
 import { currentStore, type Source } from '#capabilities/source';
 import { latin1FromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import { formatLeaseId, type KeyValue } from '#core/base/keyValue';
 import { visibleText } from '#core/base/visibleText';
-import type { ValueBudget } from '#core/etcd/watchKeys';
 import type { ObjectCells } from '#core/inspection/objectCells';
+import { delimiterAtEnd, delimitersFrom, nextDelimiter, parentByDelimiter } from '#core/keyspace/delimiters';
 import { keyText } from '#core/keyspace/keyText';
 import { findLockName } from '#core/keyspace/locks';
 import { commonReadableParts } from '#core/keyspace/readableKeyspace';
+import type { ValueBudget } from '#core/keyspace/readKeys';
 import type { Span } from '#core/keyspace/spans';
 import { type EtcdPrefixes, registryOfKey } from '#core/kubernetes/registryPath';
 import type { ProblemState, TableSort } from '#protocol/tableMessages';
-import { bytesText } from '#report/messageText';
-import type { ContentColumn, RowCells } from './rowCells';
+import type { ContentColumn, RowCells, RowDirectory } from './rowCells';
 import { findObjectsPlace, type ObjectsPlace } from './tablePlace';
 
 interface RowFormat {
@@ -47,22 +48,28 @@ export const lockColumn: ContentColumn = { name: 'LOCK', isOptional: true };
 export const namespaceColumn: ContentColumn = { name: 'NAMESPACE', isOptional: true };
 
 /**
- * Only short values are shown. After so many bytes of values, one read fetches only the remaining keys and their
- * leases.
+ * After so many bytes of values, one read fetches only the remaining keys and their leases. The keys within directories
+ * can use up only half of it, because the others are on screen.
  */
-const maxValueBytes = 16 * 1024 * 1024;
+const maxValueBytes = 64 * 1024 * 1024;
 /** Bytes. A key can have a megabyte. */
 const maxShownKey = 1024;
 
 /**
  * Finds out how to show the keys with a prefix.
  * @param context Its signal must last as long as rows are made.
+ * @param delimiter As in the setting.
  * @throws any error of the reader.
  */
-export async function openTableContent(source: Source, prefix: Uint8Array, context: RunContext): Promise<TableContent> {
+export async function openTableContent(
+  source: Source,
+  prefix: Uint8Array,
+  context: RunContext,
+  delimiter = '/',
+): Promise<TableContent> {
   const place = findObjectsPlace(prefix, source.etcdPrefixes);
   const [format, parts, time] = await Promise.all([
-    place ? openObjectFormat(source, prefix, place, context) : createKeyFormat(prefix, source.etcdPrefixes),
+    place ? openObjectFormat(source, prefix, place, context) : createKeyFormat(prefix, delimiter, source.etcdPrefixes),
     source.readable?.parts({ signal: context.signal }),
     place && !currentStore(source) ? findAgeTime(source, source.reader, context) : undefined,
   ]);
@@ -119,51 +126,53 @@ function addEncryption(row: RowCells, { key, value, isValueMissing }: KeyValue, 
   return { ...row, cells: [...row.cells, visibleText(details?.encryptedBy ?? '')] };
 }
 
-function createKeyFormat(prefix: Uint8Array, etcdPrefixes: EtcdPrefixes): RowFormat {
+function createKeyFormat(prefix: Uint8Array, delimiter: string, etcdPrefixes: EtcdPrefixes): RowFormat {
   const isOfKubernetes = (key: Uint8Array) => registryOfKey(key, etcdPrefixes) !== undefined;
-  const start = latin1FromBytes(prefix);
+  const delimiters = delimitersFrom(delimiter);
+  const findDirectoryEnd = (key: Uint8Array) => nextDelimiter(key, delimiters, prefix.length)?.end;
   // A prefix that ends inside a name would leave only the rest of that name.
-  const hiddenBytes = start.lastIndexOf('/') + 1;
+  const hiddenBytes = delimiterAtEnd(prefix, delimiters) ? prefix.length : parentByDelimiter(prefix, delimiters).length;
+  const findDirectory = (key: Uint8Array): RowDirectory | undefined => {
+    const prefixLength = findDirectoryEnd(key);
+    if (prefixLength === undefined) {
+      return undefined;
+    }
+    const directory = key.subarray(0, prefixLength);
+    const tokens = isOfKubernetes(directory) ? 'kubernetes' : 'plain';
+    return { name: nameKey(directory, hiddenBytes), prefixLength, tokens };
+  };
+  const start = latin1FromBytes(prefix);
   return {
-    columns: [
-      { name: 'KEY' },
-      { name: 'VALUE' },
-      timeToLiveColumn,
-      lockColumn,
-      { name: 'LEASE', isWide: true, isOptional: true },
-    ],
-    wantsValue: (key, bytesRead) => bytesRead < maxValueBytes && !isOfKubernetes(key),
+    columns: [{ name: 'KEY' }, timeToLiveColumn, lockColumn, { name: 'LEASE', isWide: true, isOptional: true }],
+    wantsValue: (key, bytesRead) =>
+      bytesRead < maxValueBytes / (findDirectoryEnd(key) === undefined ? 1 : 2) && !isOfKubernetes(key),
     summarize(stored) {
-      const { key } = stored;
-      const rest = key.length > hiddenBytes ? key.subarray(hiddenBytes) : key;
-      const text = keyText(rest.subarray(0, maxShownKey)) + (rest.length > maxShownKey ? '…' : '');
-      // A key with a space at its edge would look like its neighbor.
-      const name = text.replace(/^ | $/g, '\\x20');
-      const value = isOfKubernetes(key) ? l10n.t('<not shown>') : describeValue(stored, etcdPrefixes);
-      const tokens = isOfKubernetes(key) ? 'kubernetes' : 'plain';
-      if (stored.lease === 0n) {
-        return { name, cells: [name, value, '', '', ''], tokens };
-      }
-      const lock = findLockName(stored);
-      return {
+      const { key, lease } = stored;
+      const name = nameKey(key, hiddenBytes);
+      const row = {
         name,
-        cells: [name, value, l10n.t('<lease>'), '', formatLeaseId(stored.lease)],
-        tokens,
-        lease: stored.lease,
-        // The other keys of its queue must be in the table.
-        lock: lock?.startsWith(start) ? lock : undefined,
+        value: readValueRow(stored, etcdPrefixes),
+        tokens: isOfKubernetes(key) ? 'kubernetes' : 'plain',
       };
+      if (lease === 0n) {
+        return { ...row, cells: [name, '', '', ''], directory: findDirectory(key) };
+      }
+      const lockName = findLockName(stored);
+      // The other keys of its queue must be in the table.
+      const lock = lockName?.startsWith(start) ? lockName : undefined;
+      const directory = findDirectory(key);
+      // A lock is a directory of its clients. Their rows say more than its count: who holds it, and who waits.
+      const isQueued = lock !== undefined && directory?.prefixLength === latin1FromBytes(key).lastIndexOf('/') + 1;
+      const cells = [name, l10n.t('<lease>'), '', formatLeaseId(lease)];
+      return { ...row, cells, lease, lock, directory: isQueued ? undefined : directory };
     },
   };
 }
 
-function describeValue(stored: KeyValue, etcdPrefixes: EtcdPrefixes): string {
-  if (stored.isValueMissing) {
-    return l10n.t('<not read>');
-  }
-  const preview = stored.value.length === 0 ? '' : detailsOfPlainKey(stored, etcdPrefixes)?.preview;
-  if (preview !== undefined) {
-    return visibleText(preview);
-  }
-  return stored.value.length > maxPreviewBytes ? `<${bytesText(stored.value.length)}>` : l10n.t('<not shown>');
+/** Returns the text of a key without its first bytes. */
+function nameKey(key: Uint8Array, hiddenBytes: number): string {
+  const rest = key.length > hiddenBytes ? key.subarray(hiddenBytes) : key;
+  const text = keyText(rest.subarray(0, maxShownKey)) + (rest.length > maxShownKey ? '…' : '');
+  // A key with a space at its edge would look like its neighbor.
+  return text.replace(/^ | $/g, '\\x20');
 }

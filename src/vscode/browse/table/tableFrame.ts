@@ -24,7 +24,7 @@ const noRows: TableRowsView = {
 export function drawFrame(
   connections: Connections,
   connection: Connection,
-  prefix: Uint8Array,
+  { prefix, canGoBack }: { readonly prefix: Uint8Array; readonly canGoBack: boolean },
   session: TableSession | undefined,
 ): TableFrame {
   const table = session?.table;
@@ -35,6 +35,7 @@ export function drawFrame(
   const allNamespaces = hasNamespaces ? l10n.t('All namespaces') : undefined;
   const name = shortened(configuration.name);
   const obstacle = findObstacle(connections, connection, session);
+  const listing = table?.isFlat ? 'flat' : 'directories';
   const summary: RowsSummary = table
     ? summarizeRows(table)
     : { count: '', problems: [], notice: '', isStale: false, emptyText: obstacle ? '' : l10n.t('Reading…') };
@@ -46,6 +47,9 @@ export function drawFrame(
       namespace: place?.namespace === undefined ? allNamespaces : nameText(place.namespace),
       notice: [obstacle?.notice, summary.notice].filter(Boolean).join(' '),
       retryLabel: obstacle?.retryLabel,
+      canGoBack,
+      hasValues: !place,
+      listing: table?.hasDirectories ? listing : undefined,
     },
     columns,
     sort: table?.sort,

@@ -1,26 +1,33 @@
 /** The line above a table: how many rows it has, and why they may be old or incomplete. */
+
 import * as l10n from '@vscode/l10n';
 import { describeAges } from '#capabilities/browse/index';
 import { freshnessText } from '#capabilities/browse/shared/freshnessText';
+import type { SearchGap } from '#capabilities/browse/shared/valueRows';
 import { Completeness } from '#capabilities/completeness';
 import { prefixRange } from '#core/base/keyRange';
 import { type ProblemState, problemStates, type TableHeadingView } from '#protocol/tableMessages';
-import { numberText } from '#report/messageText';
+import { keysText, numberText } from '#report/messageText';
 import { type LiveTable, maxLiveRows } from './liveTable';
 import { rowsText } from './tablePlace';
 
 export type RowsSummary = Pick<TableHeadingView, 'count' | 'problems' | 'notice' | 'isStale' | 'emptyText'>;
 
 export function summarizeRows(table: LiveTable, now = Date.now()): RowsSummary {
-  const { list, freshness, content } = table;
+  const { list, freshness, content, keyCount, isFiltered } = table;
   const gaps = listGaps(table);
   const isRead = freshness.kind !== 'reading' && (freshness.kind !== 'stale' || freshness.readAt !== undefined);
   const isComplete = isRead && gaps.length === 0;
-  const all = rowsText(list.total, content.place);
+  const all = rowsText(keyCount, content.place);
   const shown = list.end - list.first;
-  const notices = [freshnessText(freshness, now), ...gaps, describeAges(content)];
+  const notices = [
+    freshnessText(freshness, now),
+    ...gaps,
+    describeAges(content),
+    isFiltered && describeSearchGaps(table),
+  ];
   return {
-    count: phraseCount(shown === list.total ? undefined : shown, all, isComplete),
+    count: phraseCount(isFiltered && shown < keyCount ? shown : undefined, all, isComplete),
     problems: problemStates
       .filter(state => list.count(state) > 0)
       .map(state => ({ state, text: phraseProblem(state, numberText(list.count(state))) })),
@@ -40,6 +47,23 @@ function listGaps({ content: { source, prefix }, isPartial }: LiveTable): readon
   }
   return completeness.sentences;
 }
+
+function describeSearchGaps({ searchGaps }: LiveTable): string {
+  const phrases = (Object.keys(gapPhrases) as SearchGap[]).flatMap(gap => {
+    const count = searchGaps.get(gap) ?? 0;
+    return count > 0 ? gapPhrases[gap](keysText(count)) : [];
+  });
+  return phrases.length > 0 ? l10n.t('Not searched: {0}.', phrases.join('; ')) : '';
+}
+
+const gapPhrases: Readonly<Record<SearchGap, (keys: string) => string>> = {
+  notRead: keys => l10n.t('the values of {0} that were not read, because the table has too much data', keys),
+  tooLarge: keys => l10n.t('the large values of {0}', keys),
+  binary: keys => l10n.t('the binary values of {0}', keys),
+  kubernetes: keys => l10n.t('the Kubernetes objects in {0}', keys),
+  secret: keys => l10n.t('the hidden values of {0}', keys),
+  secretFields: keys => l10n.t('the hidden fields of {0}', keys),
+};
 
 /** @param matching Undefined if the filter hides nothing. */
 function phraseCount(matching: number | undefined, all: string, isComplete: boolean): string {

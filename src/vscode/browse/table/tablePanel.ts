@@ -14,8 +14,11 @@ import { resumeConnection } from '../../shared/connections/resumeConnection';
 import { Batcher } from '../../shared/panels/batcher';
 import { Panel } from '../../shared/panels/panel';
 import type { Services } from '../../shared/services';
+import { delimiterOf } from '../../shared/settings';
 import type { KeyTarget, PrefixTarget } from '../../shared/targets/keyTarget';
+import { askColumns } from './askColumns';
 import { chooseKind, chooseNamespace } from './chooseTable';
+import type { KeyView, KeyViews } from './keyViews';
 import type { LiveTable } from './liveTable';
 import type { ListEntry } from './rowList';
 import { saveTable, type TableChoice } from './savedTable';
@@ -28,6 +31,17 @@ const pace = { interval: 30, max: 2, patience: 1000 };
 /** Milliseconds between the frames in which only ages change. */
 const tickInterval = 1000;
 
+/** The number of tables that Escape can return to. */
+const maxHistory = 50;
+/** The number of rows whose fields are offered as columns. */
+const maxOfferedRows = 1000;
+
+/** A table that the tab has shown, and the id of the row that had the cursor. */
+interface VisitedTable {
+  readonly choice: TableChoice;
+  readonly cursor: string | undefined;
+}
+
 /** One table in an editor tab. It reads only while the tab is visible. */
 export class TablePanel extends DisposableOwner {
   private readonly panel: Panel<typeof tableContract>;
@@ -36,6 +50,9 @@ export class TablePanel extends DisposableOwner {
   /** Present while the tab is visible. */
   private activity: Disposable | undefined;
   private sentFrame = '';
+  private history: readonly VisitedTable[] = [];
+  /** The row that had the cursor when the user left the table that is being opened again. */
+  private cursor: string | undefined;
   /** The namespace for the next kind. It stays while the table shows a kind that has none. */
   private namespace: string | undefined;
   /** True while a question of the page is open, so that a key that is held down does not queue more of them. */
@@ -44,7 +61,7 @@ export class TablePanel extends DisposableOwner {
   readonly onDidDispose: (listener: () => void) => Disposable;
 
   constructor(
-    private readonly services: Services,
+    private readonly services: Services & { readonly keyViews: KeyViews },
     private choice: TableChoice,
     /** Distinguishes this table from others of this window. */
     number: number,
@@ -139,8 +156,10 @@ export class TablePanel extends DisposableOwner {
         this.change(table => table.setFilter(filter));
       },
       sort: column => {
-        this.choose({ sort: findNextSort(this.table?.sort, column) });
-        this.change(table => table.setSort(this.choice.sort));
+        const sort = findNextSort(this.table?.sort, column);
+        this.choose({ sort });
+        this.remember({ sort });
+        this.change(table => table.setSort(sort));
       },
       select: ({ row, mode }) => {
         const [entry] = this.findRow(row);
@@ -149,12 +168,12 @@ export class TablePanel extends DisposableOwner {
       },
       move: ({ step, isExtending }) => this.change(table => table.move(step, isExtending)),
       selectAll: () => this.change(({ selection }) => selection.selectAll()),
-      deselect: () => this.change(({ selection }) => selection.clear()),
-      open: ({ row }) => void this.run(commands.openKey, this.findRow(row)),
-      openActive: () => {
-        const entry = this.table?.selection.activeEntry;
-        void this.run(commands.openKey, entry ? [entry] : []);
-      },
+      escape: () => this.escape(),
+      back: () => this.goBack(),
+      open: ({ row }) => this.open(this.findRow(row)[0]),
+      openActive: () => this.open(this.table?.selection.activeEntry),
+      chooseColumns: () => void this.ask(() => this.chooseColumns()),
+      toggleListing: () => this.changeView({ isFlat: !this.table?.isFlat }),
       copySelected: () => void this.run(commands.copyKey, this.selected),
       deleteSelected: () => void this.ask(() => this.run(commands.deleteKeys, this.selected)),
       chooseKind: () =>
@@ -176,6 +195,57 @@ export class TablePanel extends DisposableOwner {
     };
   }
 
+  private open(entry: ListEntry | undefined): void {
+    if (entry?.row.cells.isDirectory) {
+      this.switchTo(entry.row.key);
+    } else if (entry) {
+      void this.run(commands.openKey, [entry]);
+    }
+  }
+
+  private escape(): void {
+    const hasSeveral = (this.table?.selection.size ?? 0) > 1;
+    if (!hasSeveral && this.choice.filter !== '') {
+      this.choose({ filter: '' });
+      this.panel.post('filter', '');
+      this.change(table => table.setFilter(''));
+    } else if (!hasSeveral && this.history.length > 0) {
+      this.goBack();
+    } else {
+      this.change(({ selection }) => selection.clear());
+    }
+  }
+
+  private async chooseColumns(): Promise<void> {
+    const { table } = this;
+    if (!table?.fieldColumns) {
+      return;
+    }
+    const keys = table.list.slice().filter(({ row }) => !row.cells.isDirectory);
+    const step = Math.ceil(keys.length / maxOfferedRows);
+    const rows = keys.flatMap(({ row: { cells } }, index) =>
+      cells.value && index % step === 0 ? { name: cells.name, value: cells.value } : [],
+    );
+    const fields = await askColumns(rows, table.fieldColumns);
+    if (fields && table === this.table) {
+      this.changeView({ fields: fields === 'default' ? undefined : fields });
+    }
+  }
+
+  private changeView(change: KeyView): void {
+    const view = { ...this.services.keyViews.find(this.choice), ...change };
+    this.remember(change);
+    this.change(table => table.setView(view));
+  }
+
+  /** Only tables of an application's keys are remembered. The order of objects follows the user from kind to kind. */
+  private remember(change: KeyView): void {
+    const { keyViews, log } = this.services;
+    if (!this.place) {
+      keyViews.update(this.choice, change).catch(error => log.error('Remembering the columns of a table', error));
+    }
+  }
+
   private connect() {
     return shownSource(this.services.connections, this.choice.connectionId);
   }
@@ -193,8 +263,9 @@ export class TablePanel extends DisposableOwner {
   private async run(command: CommandId, entries: readonly ListEntry[]): Promise<void> {
     const { connectionId } = this.choice;
     const revision = this.table?.content.source.revision;
-    const targets = entries.map(({ row: { key, createRevision, cells } }): KeyTarget => {
-      return { connectionId, key, revision, createRevision, name: cells.name };
+    const targets = entries.map(({ row: { key, createRevision, cells } }): KeyTarget | PrefixTarget => {
+      const { name, isDirectory } = cells;
+      return isDirectory ? { connectionId, prefix: key, name } : { connectionId, key, revision, createRevision, name };
     });
     const [first] = targets;
     if (!first) {
@@ -243,15 +314,33 @@ export class TablePanel extends DisposableOwner {
     if (!prefix || equalBytes(prefix, this.choice.prefix) || this.disposables.isDisposed) {
       return;
     }
+    const cursor = this.table?.selection.activeEntry?.row.id;
+    this.history = [...this.history, { choice: this.choice, cursor }].slice(-maxHistory);
     const before = this.place;
     this.choose({ prefix });
     const { place } = this;
-    if (before && place && equalBytes(before.directory, place.directory)) {
+    const isSameKind = before && place && equalBytes(before.directory, place.directory);
+    if (isSameKind || place?.namespace !== undefined) {
       this.namespace = place.namespace;
-    } else {
-      this.choose({ filter: '' });
-      this.panel.post('filter', '');
     }
+    const filter = isSameKind ? this.choice.filter : '';
+    const sort = place ? this.choice.sort : this.services.keyViews.find(this.choice).sort;
+    this.show({ choice: { ...this.choice, filter, sort }, cursor: undefined });
+  }
+
+  private goBack(): void {
+    const previous = this.history.at(-1);
+    if (previous) {
+      this.history = this.history.slice(0, -1);
+      this.show(previous);
+      this.namespace = this.place?.namespace;
+    }
+  }
+
+  private show({ choice, cursor }: VisitedTable): void {
+    this.choose(choice);
+    this.cursor = cursor;
+    this.panel.post('filter', choice.filter);
     this.reopen();
   }
 
@@ -270,7 +359,7 @@ export class TablePanel extends DisposableOwner {
 
   /** Starts, replaces or pauses the reading, as the tab and the connection now require. */
   private update(): void {
-    const { connections, atRest } = this.services;
+    const { connections, atRest, keyViews } = this.services;
     const connection = connections.find(this.choice.connectionId);
     if (!connection || this.disposables.isDisposed) {
       this.dispose();
@@ -287,12 +376,17 @@ export class TablePanel extends DisposableOwner {
     } else {
       this.session?.dispose();
       const onOpen = (table: LiveTable) => {
+        table.setView(keyViews.find(this.choice));
         table.setSort(this.choice.sort);
         table.setFilter(this.choice.filter);
+        table.awaitRow(this.cursor);
+        this.cursor = undefined;
         this.update();
       };
       const onChange = () => this.frames.ask();
-      this.session = new TableSession({ source, revision, prefix: this.choice.prefix, atRest, onOpen, onChange });
+      const { prefix } = this.choice;
+      const delimiter = delimiterOf(connection.configuration);
+      this.session = new TableSession({ source, revision, prefix, delimiter, atRest, onOpen, onChange });
     }
   }
 
@@ -317,7 +411,12 @@ export class TablePanel extends DisposableOwner {
     if (!connection || !this.panel.hasPage) {
       return false;
     }
-    const frame = drawFrame(connections, connection, this.choice.prefix, this.session);
+    const frame = drawFrame(
+      connections,
+      connection,
+      { prefix: this.choice.prefix, canGoBack: this.history.length > 0 },
+      this.session,
+    );
     const text = JSON.stringify(frame);
     if (text === this.sentFrame && frame.list.top === undefined) {
       return false;

@@ -11,6 +11,8 @@ export interface SessionOptions {
   /** The earlier revision to show, if any. */
   readonly revision: bigint | undefined;
   readonly prefix: Uint8Array;
+  /** As in the setting. */
+  readonly delimiter?: string;
   readonly atRest: Pick<AtRest, 'open'>;
   /** Called once the table exists. It has not read any rows yet. */
   onOpen(table: LiveTable): void;
@@ -40,11 +42,11 @@ export class TableSession implements Disposable {
   }
 
   private async open(): Promise<void> {
-    const { source, revision, prefix, onOpen, onChange } = this.options;
+    const { source, revision, prefix, delimiter, onOpen, onChange } = this.options;
     const { signal } = this.ending;
     const decrypt = decrypting(this.options, source.configuration.id, signal);
     try {
-      const content = await openTableContent(sourceAt(source, revision), prefix, { signal, decrypt });
+      const content = await openTableContent(sourceAt(source, revision), prefix, { signal, decrypt }, delimiter);
       if (!signal.aborted) {
         this.table = new LiveTable(content, onChange);
         onOpen(this.table);

@@ -8,19 +8,25 @@ import { rowContext } from '#protocol/tableMessages';
 import { handleForCaller, showLostRow } from '../../shared/commandRegistry';
 import { shownSource } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import type { Services } from '../../shared/services';
+import type { Memory, Services } from '../../shared/services';
 import { isPrefixTarget, type PrefixTarget } from '../../shared/targets/keyTarget';
 import { chooseKind } from './chooseTable';
+import { KeyViews } from './keyViews';
 import { readSavedTable, type TableChoice } from './savedTable';
 import { TablePanel } from './tablePanel';
 
 /** The tables of this window, one tab each. */
 export class TableTabs extends DisposableOwner {
   private readonly panels = new Map<number, TablePanel>();
+  private readonly keyViews: KeyViews;
   private nextNumber = 0;
 
-  constructor(private readonly services: Services) {
+  constructor(
+    private readonly services: Services,
+    memory: Memory,
+  ) {
     super();
+    this.keyViews = new KeyViews(memory);
     this.disposables.add(
       handleForCaller({
         // VS Code adds this field after those of the page, so a page can neither forge nor hide it.
@@ -42,7 +48,7 @@ export class TableTabs extends DisposableOwner {
     if (existing) {
       existing.reveal();
     } else {
-      this.add({ connectionId, prefix, filter: '', sort: undefined });
+      this.add({ connectionId, prefix, filter: '', sort: this.keyViews.find(target).sort });
     }
   }
 
@@ -71,7 +77,9 @@ export class TableTabs extends DisposableOwner {
 
   private add(choice: TableChoice, restoredTab?: vscode.WebviewPanel): void {
     const number = this.nextNumber++;
-    const panel = this.disposables.add(new TablePanel(this.services, choice, number, restoredTab));
+    const panel = this.disposables.add(
+      new TablePanel({ ...this.services, keyViews: this.keyViews }, choice, number, restoredTab),
+    );
     this.panels.set(number, panel);
     panel.onDidDispose(() => {
       this.panels.delete(number);

@@ -1,0 +1,141 @@
+/** Chooses the fields of an application's values that become the columns of a table. */
+
+import { getOrCreate } from '#core/base/collections';
+import { visibleText } from '#core/base/visibleText';
+import { isTimestampName } from '#core/kubernetes/fieldChanges';
+import { fieldAt, isJsonObject, type JsonValue, pathText } from '#core/kubernetes/json';
+import { hasHiddenMark } from '#core/kubernetes/shownValue';
+import { fieldLine } from '#core/kubernetes/valueLine';
+import { type FieldRole, findFieldRole, isIdentifier } from '#core/kubernetes/valueNames';
+import type { ValueRow } from './valueRows';
+
+/** The names from the top of a value to a field, such as `upstream`, `type`. */
+export type ColumnPath = readonly string[];
+
+/** One key of a table. */
+export interface SampledRow {
+  /** The key without the prefix of the table. */
+  readonly name: string;
+  readonly value: ValueRow;
+}
+
+/** A field that some of the rows have. */
+export interface FoundField {
+  readonly path: ColumnPath;
+  /** Its cells by the index of their row. */
+  readonly cells: ReadonlyMap<number, string>;
+  /** True if it contains objects in any row. */
+  readonly isNested: boolean;
+}
+
+/** The number of rows from which the default columns are chosen. */
+export const maxSampledRows = 200;
+const maxDefaultColumns = 4;
+/** Limits for the fields that are offered. A map with addresses as its names has different fields in each row. */
+const maxDepth = 6;
+const maxFields = 2000;
+
+/** The titles of the columns that are not fields. */
+const fixedTitles = new Set(['KEY', 'VALUE', 'TTL', 'LOCK', 'LEASE', 'REVISION']);
+
+/** Returns the title of a column, such as `upstream.type`. It differs from the titles of all other columns. */
+export function columnTitle(path: ColumnPath): string {
+  const title = visibleText(pathText(path));
+  return fixedTitles.has(title) ? `.${title}` : title;
+}
+
+/**
+ * Returns one cell for each column, followed by that of the column VALUE. That one has the start of the value if the
+ * other cells are empty.
+ */
+export function listValueCells({ fields, start }: ValueRow, columns: readonly ColumnPath[]): readonly string[] {
+  const values = columns.map(path => fieldAt(fields, path));
+  const cells = values.map(value => (value === undefined ? '' : fieldLine(value)));
+  return [...cells, cells.some(cell => cell !== '') ? '' : start];
+}
+
+/** Returns the fields of some rows, in the order in which they first appear. */
+export function findFields(rows: readonly SampledRow[]): readonly FoundField[] {
+  const found = new Map<string, { path: ColumnPath; cells: Map<number, string>; isNested: boolean }>();
+  const visit = (object: JsonValue | undefined, parent: ColumnPath, row: number) => {
+    for (const [name, value] of isJsonObject(object) && parent.length < maxDepth ? Object.entries(object) : []) {
+      const path = [...parent, name];
+      const id = JSON.stringify(path);
+      if (found.size < maxFields || found.has(id)) {
+        const field = getOrCreate(found, id, () => ({ path, cells: new Map(), isNested: false }));
+        field.cells.set(row, fieldLine(value));
+        field.isNested ||= [value].flat().some(each => typeof each === 'object' && each !== null);
+        visit(value, path, row);
+      }
+    }
+  };
+  for (const [index, { value }] of rows.entries()) {
+    visit(value.fields, [], index);
+  }
+  return [...found.values()];
+}
+
+/**
+ * Returns the few fields that best tell the rows apart, with names first and states last. Returns none if most rows
+ * have no field in common, because the start of each value then says more.
+ */
+export function chooseColumns(sample: readonly SampledRow[]): readonly ColumnPath[] {
+  const rows = sample.filter(({ value }) => value.start !== '').slice(0, maxSampledRows);
+  const rated = findFields(rows)
+    .map((field, position) => ({ field, position, score: rateField(field, rows) }))
+    .filter(({ score }) => score > 0)
+    .sort((one, other) => other.score - one.score);
+  const chosen: typeof rated = [];
+  for (const candidate of rated) {
+    if (chosen.length < maxDefaultColumns && !chosen.some(({ field }) => hasSameCells(field, candidate.field))) {
+      chosen.push(candidate);
+    }
+  }
+  return chosen
+    .sort((one, other) => findRole(one.field).order - findRole(other.field).order || one.position - other.position)
+    .map(({ field }) => field.path);
+}
+
+/** The place of a field among the columns, and how much more it is worth than one with the same variety. */
+const roles: Readonly<Record<FieldRole, { readonly order: number; readonly bonus: number }>> = {
+  name: { order: 0, bonus: 3 },
+  address: { order: 1, bonus: 1.5 },
+  other: { order: 2, bonus: 0 },
+  state: { order: 3, bonus: 1.5 },
+};
+
+function findRole({ path }: FoundField) {
+  return roles[findFieldRole(path.at(-1) ?? '')];
+}
+
+/** Characters. A column of longer texts pushes the others out of the table. */
+const maxUsualLength = 60;
+
+/** Returns how well a field tells the rows apart; 0 or less if it is of no use. */
+function rateField(field: FoundField, rows: readonly SampledRow[]): number {
+  const { path, cells, isNested } = field;
+  const filled = [...cells].filter(([, cell]) => cell !== '' && !hasHiddenMark(cell));
+  const coverage = filled.length / rows.length;
+  const repeatsKey = filled.every(([row, cell]) => rows[row]?.name.split('/').at(-1) === cell);
+  if (isNested || coverage <= 0.5 || repeatsKey) {
+    return 0;
+  }
+  const texts = filled.map(([, cell]) => cell);
+  const role = findRole(field);
+  const distinct = new Set(texts).size;
+  if (distinct === 1 && role === roles.other) {
+    return 0;
+  }
+  const variety = rows.length > 1 ? Math.log(distinct) / Math.log(rows.length) : 0;
+  const isMost = (isSo: (text: string) => boolean) => texts.filter(isSo).length * 2 > texts.length;
+  const isUnreadable =
+    isTimestampName(path.at(-1) ?? '') ||
+    isMost(text => text.length > maxUsualLength || (text.length >= 10 && isIdentifier(text)));
+  // A state is the same in all rows until one of them fails, so a field without variety still has some use.
+  const bonus = distinct === 1 ? role.bonus / 4 : role.bonus;
+  return ((variety + bonus) * coverage * (isUnreadable ? 0.02 : 1)) / path.length;
+}
+
+function hasSameCells(one: FoundField, other: FoundField): boolean {
+  return one.cells.size === other.cells.size && [...one.cells].every(([row, cell]) => other.cells.get(row) === cell);
+}

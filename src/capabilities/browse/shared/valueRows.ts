@@ -1,0 +1,71 @@
+/** What a table keeps of an application's value. The tab and `list -o wide` both draw from it. */
+
+import * as l10n from '@vscode/l10n';
+import type { KeyValue } from '#core/base/keyValue';
+import type { JsonValue } from '#core/kubernetes/json';
+import { type MaskedFields, maskValue } from '#core/kubernetes/maskValue';
+import { type EtcdPrefixes, registryOfKey } from '#core/kubernetes/registryPath';
+import { hiddenMark } from '#core/kubernetes/shownValue';
+import { listLeaves, valueLine } from '#core/kubernetes/valueLine';
+import { bytesText } from '#report/messageText';
+
+/** Why a filter cannot search all of a value. `secretFields` is the only reason for which it searches the rest. */
+export type SearchGap = 'secretFields' | 'secret' | 'binary' | 'tooLarge' | 'notRead' | 'kubernetes';
+
+/** It contains no secrets. */
+export interface ValueRow {
+  /** Absent if the value has none that can be shown. */
+  readonly fields?: JsonValue;
+  /** The start of the value on one line, or a note such as `<3 KiB, binary>`. */
+  readonly start: string;
+  /** What a filter searches, in lower case. A field is the line `path=value`. */
+  readonly searchText: string;
+  readonly gap?: SearchGap | undefined;
+}
+
+/** Never throws. The objects of Kubernetes have a table of their own, so their values are not read here. */
+export function readValueRow({ key, value, isValueMissing }: KeyValue, etcdPrefixes: EtcdPrefixes): ValueRow {
+  if (registryOfKey(key, etcdPrefixes) !== undefined) {
+    return { start: l10n.t('<not shown>'), searchText: '', gap: 'kubernetes' };
+  }
+  if (isValueMissing) {
+    return { start: l10n.t('<not read>'), searchText: '', gap: 'notRead' };
+  }
+  const masked = maskValue(key, value, etcdPrefixes);
+  switch (masked.kind) {
+    case 'fields':
+      return readFieldsRow(masked, value.length);
+    case 'text':
+      return { start: valueLine(masked) ?? '', searchText: masked.text.toLowerCase() };
+    case 'secret':
+      return { start: hiddenMark, searchText: '', gap: 'secret' };
+    case 'binary':
+      return { start: l10n.t('<{0}, binary>', bytesText(value.length)), searchText: '', gap: 'binary' };
+    case 'tooLarge':
+      return { start: `<${bytesText(value.length)}>`, searchText: '', gap: 'tooLarge' };
+  }
+}
+
+/** Each line repeats the path of its field, and a value can be compressed, so the lines can be much longer than it. */
+const maxGrowth = 8;
+const minSearched = 4096;
+
+function readFieldsRow(masked: MaskedFields, storedBytes: number): ValueRow {
+  const { fields, comments, hasHiddenParts } = masked;
+  const start = valueLine(masked) ?? '';
+  const lines = comments.map(({ text }) => text);
+  let charactersLeft = minSearched + maxGrowth * storedBytes;
+  for (const [path, value] of listLeaves(fields)) {
+    charactersLeft -= path.length + value.length;
+    if (charactersLeft < 0) {
+      return { start, searchText: '', gap: 'tooLarge' };
+    }
+    lines.push(`${path}=${value}`);
+  }
+  return {
+    fields,
+    start,
+    searchText: lines.join('\n').toLowerCase(),
+    gap: hasHiddenParts ? 'secretFields' : undefined,
+  };
+}
