@@ -72,7 +72,7 @@ export function activate(context: vscode.ExtensionContext): void {
 
   own(registerConnections({ ...connectionServices, ...services, memory }));
   own(registerBrowse(services, context.workspaceState));
-  own(registerValues({ ...services, memory, workspaceMemory: context.workspaceState, storageUri }));
+  own(registerValues({ ...services, memory, workspaceMemory: context.workspaceState }));
   own(registerTasks(services, context.extension.packageJSON.contributes.commands));
   own(registerKeys(services));
   own(registerSearch(services));

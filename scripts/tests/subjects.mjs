@@ -83,7 +83,6 @@ const subjects = {
       'health/lostQuorum',
       'keysAsFiles',
       'mainTasks',
-      'openAsFolder',
       'reload',
       'repairs',
       'restrictedMode',

@@ -110,7 +110,6 @@ export const commandList = {
       keyspace.row('inline@9', is('connected'), is('live')),
       keyspace.row('inline@9', is('prefix')),
       inConnection('1_open@1', is('connected'), is('live')),
-      keyspace.row('6_refresh@1', is('prefix'), one),
     ],
   },
   refreshAll: {
@@ -296,11 +295,17 @@ export const commandList = {
     palette: [hasConnections],
     menus: [keyspace.row('inline@0', is('table')), keyspace.row('1_open@0', is('table'), one)],
   },
-  openAsFolder: {
-    title: 'Pin to Explorer',
+  addFavorite: {
+    title: 'Add to Favorites',
     palette: [hasConnections],
-    menus: [keyspace.row('1_open@7', is('prefix'), one), inConnection('1_open@2', is('connected'), is('live'))],
+    menus: [keyspace.row('1_open@7', is('key', 'prefix'), is('live'), not(is('former', 'favorite')))],
   },
+  removeFavorite: {
+    title: 'Remove from Favorites',
+    palette: [hasConnections],
+    menus: [keyspace.row('1_open@7', is('favorite'))],
+  },
+  openFavorite: { title: 'Open Favorite', palette: false },
   toggleManagedFields: {
     title: 'Toggle managedFields',
     icon: 'eye',
@@ -368,7 +373,6 @@ export const commandList = {
       keyspace.title('2_search@1', hasConnections),
       inSearch('1_search@2', is('connected')),
       inSearch('1_search@2', is('prefix'), one),
-      explorer('4_search@1', isKeyDocument, 'explorerResourceIsFolder'),
     ],
   },
   replaceValues: {
@@ -478,12 +482,12 @@ export const commandList = {
   compareWith: {
     title: 'Compare With…',
     icon: 'compare-changes',
-    menus: [keyspace.row('4_audit@2', is('connection')), inSearch('2_compare@1', is('prefix'), one)],
+    menus: [keyspace.row('4_audit@2', is('connection')), keyspace.row('4_compare@1', is('prefix'), one)],
   },
   compareSelected: {
     title: 'Compare Selected',
     palette: false,
-    menus: [keyspace.row('4_compare@1', is('key'), several), search.row('3_compare@1', several)],
+    menus: [keyspace.row('4_compare@1', is('key', 'prefix'), several), search.row('3_compare@1', several)],
   },
   restoreRevision: {
     title: 'Restore This Revision…',

@@ -40,6 +40,7 @@ type RowToken =
   | 'connection'
   | 'disconnected'
   | 'failed'
+  | 'favorite'
   | 'former'
   | 'gone'
   | 'group'
@@ -93,15 +94,15 @@ export const member = placeInPage(panels.pages, 'member', 'isWritable');
 export const watchedEvent = placeInPage(panels.watch, 'event');
 
 /**
- * Returns the place in the menu of a table for an entry in the menu of the tree; undefined if no row of a key has that
- * entry. The page gives its rows the context that those of the tree have, so the conditions and the submenus are the
+ * Returns the place in the menu of a table for an entry in the menu of the tree; undefined if no row of a key or a
+ * directory has that entry. The page gives its rows the context that those of the tree have, so the conditions and the submenus are the
  * same.
  */
 export function findPlaceInTable({ menu, group, conditions }: MenuPlace): MenuPlace | undefined {
   const ofTree = keyspace.row(group);
   const isInTree = menu === ofTree.menu && conditions[0] === ofTree.conditions[0] && !group.startsWith('inline');
   // The next condition names the kinds of row. A submenu has none.
-  const isForKeys = conditions[1]?.includes('key') ?? true;
+  const isForKeys = /key|prefix/.test(conditions[1] ?? 'key');
   return isInTree && isForKeys
     ? placeIn('webview/context', `webviewId == '${panels.table}'`)(group, ...conditions)
     : undefined;

@@ -67,17 +67,6 @@ export function keyFromPath(path: string): Uint8Array {
   return key;
 }
 
-/**
- * Returns the path of the folder that shows the keys with a prefix; undefined for a prefix that does not end with a
- * slash. An empty prefix has that of the keys that begin with a slash: those without are below {@link relativeFolder}.
- */
-export function folderFromPrefix(prefix: Uint8Array): string | undefined {
-  if (prefix.length < 2 && (prefix[0] ?? slash) === slash) {
-    return '/';
-  }
-  return prefix.at(-1) === slash ? pathFromKey(prefix.subarray(0, -1)) : undefined;
-}
-
 /** Returns the prefix of the keys in a folder; undefined for a path that cannot be a folder. */
 export function prefixFromFolder(path: string): Uint8Array | undefined {
   if (path === '/' || path === '') {

@@ -58,6 +58,7 @@ export class ConnectionTree implements Disposable {
   readonly reader: KeyspaceReader;
   /** Set if the rows are grouped by namespace. */
   layout: TreeLayout | undefined;
+  private favoriteRows: readonly LevelNode[] = [];
 
   constructor(
     readonly root: ConnectionNode,
@@ -94,6 +95,18 @@ export class ConnectionTree implements Disposable {
     return this.options.isLimited?.() ?? false;
   }
 
+  /** The rows above those of the first level. They are in no level, but a directory among them has its own. */
+  get favorites(): readonly LevelNode[] {
+    return this.favoriteRows;
+  }
+
+  setFavorites(rows: readonly LevelNode[]): void {
+    this.favoriteRows = rows;
+    for (const row of rows) {
+      this.parents.set(row, this.root);
+    }
+  }
+
   dispose(): void {
     this.controller.abort();
     this.levels.clear();
@@ -105,6 +118,9 @@ export class ConnectionTree implements Disposable {
 
   /** Returns true if the row and all directories above it were in their levels when these were last listed. */
   hasRow(node: LevelNode): boolean {
+    if (node.favorite) {
+      return this.favoriteRows.includes(node);
+    }
     const parent = this.parents.get(node);
     return (
       parent !== undefined &&
@@ -342,6 +358,9 @@ export class ConnectionTree implements Disposable {
   adopt({ parent }: LoadedLevel, fresh: LevelNode[]): LevelNode[] {
     for (const row of fresh) {
       this.parents.set(row, parent);
+      if (parent.kind === 'prefix' && parent.within !== undefined) {
+        row.within = parent.within;
+      }
       if (row.kind === 'key') {
         row.revision = this.revision;
       }

@@ -24,7 +24,8 @@ export class ExpandedRows {
   }
 
   set(node: TreeNode, isExpanded: boolean): void {
-    if (node.kind !== 'prefix' && !(node.kind === 'group' && node.scope)) {
+    // A favorite begins collapsed, because expanding it counts as opening it.
+    if (node.kind === 'prefix' ? node.favorite : !(node.kind === 'group' && node.scope)) {
       return;
     }
     if (isExpanded) {

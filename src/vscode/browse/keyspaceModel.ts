@@ -20,6 +20,7 @@ import {
   type DeletedNode,
   exists,
   isFolded,
+  isWithinFavorite,
   type LevelNode,
   type LoadedLevel,
   type LoadMoreNode,
@@ -108,7 +109,7 @@ export class KeyspaceModel implements Disposable {
 
   /** Returns the row of the namespace that a row is shown in, if it is directly in one. */
   groupOf(node: TreeNode): TreeNode | undefined {
-    return this.trees.get(node.connectionId)?.layout?.groupOf(node);
+    return isWithinFavorite(node) ? undefined : this.trees.get(node.connectionId)?.layout?.groupOf(node);
   }
 
   /**

@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { equalBytes } from '#core/base/bytes';
 import { getOrCreate, presentItems } from '#core/base/collections';
 import { DisposableOwner } from '#core/base/disposable';
 import { isCluster } from '#report/connectionConfiguration';
@@ -13,7 +14,7 @@ import { rowsOfScope } from './otherRows';
 import type { PlainKeyspaces } from './plainKeyspaces';
 import { RedrawQueue } from './redrawQueue';
 import type { RowDecorations } from './rowDecorations';
-import { type GroupNode, isParentNode, type TreeNode } from './treeNode';
+import { bytesOfNode, type GroupNode, isParentNode, type LevelNode, type TreeNode } from './treeNode';
 import { TreePublisher } from './treePublisher';
 
 const load = () => import('./rows');
@@ -138,7 +139,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     if (this.isAfterDisconnect(node)) {
       return [];
     }
-    if (node.kind === 'prefix' && this.model.parent(node)?.kind === 'connection') {
+    if (node.kind === 'prefix' && !node.favorite && this.model.parent(node)?.kind === 'connection') {
       this.expandedRows?.expandTopRow(node);
     }
     if (node.kind === 'deleted') {
@@ -151,9 +152,15 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
       return this.model.roots().filter(row => this.getParent(row) === node);
     }
     const rows = isParentNode(node) ? [...(await this.model.children(node))] : [];
-    return node.kind === 'prefix'
-      ? (await load()).sortedByLabel(rows, etcdPrefixesOf(this.connections, node.connectionId))
-      : rows;
+    if (node.kind === 'prefix') {
+      return (await load()).sortedByLabel(rows, etcdPrefixesOf(this.connections, node.connectionId));
+    }
+    const tree = node.kind === 'connection' && this.model.shownTree(node.connectionId);
+    if (!tree) {
+      return rows;
+    }
+    const { Favorites, updateFavoriteRows } = await load();
+    return [...updateFavoriteRows(tree, new Favorites(this.memory)), ...rows];
   }
 
   /**
@@ -185,10 +192,18 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     if (connection && this.plain.isPlain(connection)) {
       item.contextValue &&= `${item.contextValue} plain`;
     }
+    if ((node.kind === 'key' || node.kind === 'prefix') && this.isFavorite(node)) {
+      item.contextValue = `${item.contextValue} favorite`;
+    }
     if (this.expandedRows?.has(node)) {
       item.collapsibleState = vscode.TreeItemCollapsibleState.Expanded;
     }
     return item;
+  }
+
+  private isFavorite(row: LevelNode): boolean {
+    const favorites = this.model.shownTree(row.connectionId)?.favorites ?? [];
+    return favorites.some(each => each.kind === row.kind && equalBytes(bytesOfNode(each), bytesOfNode(row)));
   }
 
   private async itemOf(node: TreeNode): Promise<vscode.TreeItem> {

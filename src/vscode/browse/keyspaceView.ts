@@ -91,6 +91,9 @@ export class KeyspaceView extends DisposableOwner {
   private readonly collapsed = new WeakSet<TreeNode>();
   private readonly shownChanges = this.disposables.add(new Emitter<void>());
   readonly onDidChangeShown = this.shownChanges.event;
+  private readonly toggles = this.disposables.add(new Emitter<TreeNode>());
+  /** Fires with a row that was expanded or collapsed. */
+  readonly onDidToggle = this.toggles.event;
   readonly showsRowDetails = showsRowDetails;
   private lastReveal: Promise<void> = Promise.resolve();
   private runningReveals = 0;
@@ -157,11 +160,13 @@ export class KeyspaceView extends DisposableOwner {
         // Its count may have changed while it was expanded.
         showCountAgain(element);
         model.showRows(element.kind === 'connection' ? [] : [element]);
+        this.toggles.fire(element);
         this.shownChanges.fire();
       }),
       this.view.onDidExpand(element => {
         this.collapsed.delete(element);
         this.provider.setExpanded(element, true);
+        this.toggles.fire(element);
         this.shownChanges.fire();
       }),
     );
@@ -272,6 +277,12 @@ export class KeyspaceView extends DisposableOwner {
     showCountAgain(node);
     await this.provider.whenPublished(node.connectionId);
     this.provider.redraw(this.model.connectionNode(node.connectionId));
+  }
+
+  /** Draws the rows of a connection again after the user has added or removed a favorite. */
+  showFavorites(connectionId: string): void {
+    this.provider.redraw(this.model.connectionNode(connectionId));
+    this.shownChanges.fire();
   }
 
   /** Loads a page and selects its row next to the existing ones, because the row that was clicked is gone. */

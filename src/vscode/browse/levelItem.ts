@@ -16,6 +16,8 @@ import { directoryUri, keyDecorationUri } from './rowDecorations';
 import { listTraitTokens, type RowTraits } from './rowTraits';
 import { exists, type KeyNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';
 
+const favoriteIcon = 'star-full';
+
 /** Returns the row of a directory. */
 export function prefixItem(
   node: PrefixNode,
@@ -26,20 +28,23 @@ export function prefixItem(
   const { note, icon } = node.isResource
     ? appearanceOfResource(node.prefix, etcdPrefixes)
     : appearanceOfDirectory(node.prefix, etcdPrefixes);
-  const label = shortened(note ?? node.name);
+  const label = shortened(node.favorite ? node.name : (note ?? node.name));
   const item = new vscode.TreeItem(
     label,
     node.isAlone ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed,
   );
   item.id = nodeId(node);
-  item.iconPath = new vscode.ThemeIcon(icon);
-  const hasCount = !(isExpanded && node.isCountHidden);
+  item.iconPath = new vscode.ThemeIcon(node.favorite ? favoriteIcon : icon);
+  const hasCount = !(isExpanded && node.isCountHidden) && node.favorite?.isRead !== false;
+  // An expanded row is not drawn again, so only its decoration marks it.
+  const changed = node.favorite?.hasChanged && !isExpanded && l10n.t('changed');
   const age = node.outdatedSince !== undefined && l10n.t('not current');
   const problems = describeProblems(node, isExpanded);
   // The number is before the problems, because a narrow view cuts off the end.
-  const words = [age, hasCount && numberText(node.count), ...problems, note !== undefined && shortened(node.name)];
+  const storedName = note !== undefined && !node.favorite && shortened(node.name);
+  const words = [changed, age, hasCount && numberText(node.count), ...problems, storedName];
   item.description = presentItems(words).join(' · ');
-  const sentences = presentItems([age, hasCount && keysText(node.count), ...problems]);
+  const sentences = presentItems([changed, age, hasCount && keysText(node.count), ...problems]);
   item.tooltip = tooltipOf(node.prefix, ...sentences);
   const described = describeRegistryKey(node.prefix, etcdPrefixes);
   item.contextValue = tokens('prefix', traits, {
@@ -59,7 +64,10 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
   const { note, icon, color } = appearanceOfKey(node.key, etcdPrefixes, node.details);
   const item = new vscode.TreeItem(keyLabel(node), vscode.TreeItemCollapsibleState.None);
   item.id = nodeId(node);
-  item.iconPath = new vscode.ThemeIcon(icon, color === undefined ? undefined : new vscode.ThemeColor(color));
+  item.iconPath = new vscode.ThemeIcon(
+    node.favorite ? favoriteIcon : icon,
+    color === undefined ? undefined : new vscode.ThemeColor(color),
+  );
   const sentences = sentencesOf(node);
   item.description = node.description = keyDescription(node);
   const hasDocument = node.key.length <= maxDocumentKey;
@@ -75,7 +83,10 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
   // VS Code's own command opens the key as the Explorer does, including to the side or permanently, and does not depend
   // on this item. The arguments of any other command are discarded when the row is created again, and a click in
   // between fails.
-  if (hasDocument) {
+  if (node.favorite?.hasChanged) {
+    // Its editor can be active already, and VS Code then does not report that the user has opened it again.
+    item.command = { command: commands.openFavorite, title: l10n.t('Open Key'), arguments: [node] };
+  } else if (hasDocument) {
     const { revision } = node;
     item.command = {
       command: 'vscode.open',
@@ -96,11 +107,15 @@ const rowWidth = 25;
 const minNameLength = 10;
 
 /**
- * Returns the name of a key. If its state needs attention, the middle is omitted, because VS Code would cut off the state
- * instead.
+ * Returns the name of a key. If its state needs attention, or if it is an id and its value has a name, the middle is
+ * omitted, because VS Code would cut off the state or that name instead.
  */
 function keyLabel({ name, details }: KeyNode): string {
   const label = shortened(name);
+  if (details?.valueName !== undefined) {
+    // Generated ids often share their beginning.
+    return label.replace(/([\w-]{3})[\w-]{4,}([\w-]{6})$/, '$1…$2');
+  }
   if (!details || !(details.health === 'bad' || details.isCorrupted || details.isTerminating)) {
     return label;
   }
@@ -133,8 +148,9 @@ export function keyTooltip(node: KeyNode, etcdPrefixes: EtcdPrefixes, ...notes: 
   return tooltipOf(node.key, appearanceOfKey(node.key, etcdPrefixes).note, ...sentencesOf(node), ...notes);
 }
 
-function sentencesOf({ key, details }: KeyNode): readonly string[] {
+function sentencesOf({ key, details, favorite }: KeyNode): readonly string[] {
   return presentItems([
+    favorite?.hasChanged && l10n.t('Changed since you last opened it'),
     key.length > maxDocumentKey && l10n.t('Too long to open: you can copy or delete this key'),
     details?.isPlaintextSecret && l10n.t('Not encrypted at rest: readable by anyone with access to etcd'),
     ...(details ? detailSentences(details, Date.now()) : []),

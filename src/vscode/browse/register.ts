@@ -9,8 +9,16 @@ import { showInformationMessage } from '../shared/dialogs/dialogs';
 import { registerTabs } from '../shared/panels/registerTabs';
 import type { Memory, Services } from '../shared/services';
 import { delimiterOf, groupsByNamespace, onDidChangeSettings, pageSize } from '../shared/settings';
-import { type ConnectionTarget, isConnectionTarget, rowsOf } from '../shared/targets/keyTarget';
+import { selectedTarget } from '../shared/targets/commandTarget';
+import {
+  type ConnectionTarget,
+  isConnectionTarget,
+  isKeyTarget,
+  isPrefixTarget,
+  rowsOf,
+} from '../shared/targets/keyTarget';
 import { targetFromUri } from '../shared/targets/keyUri';
+import type { FavoriteActions } from './favorites/favoriteActions';
 import { KeyspaceModel } from './keyspaceModel';
 import { KeyspaceView } from './keyspaceView';
 import { isParentNode, isTreeNode } from './treeNode';
@@ -36,14 +44,37 @@ export function register(services: Services, memory: Memory): Disposable {
   const add = (id: CommandId, handler: (target: unknown, others: unknown) => unknown) =>
     disposables.add(registerCommand(services, id, handler));
 
+  let favoriteActions: Promise<FavoriteActions> | undefined;
+  const loadFavorites = () => {
+    favoriteActions ??= import('./rows').then(rows =>
+      disposables.add(new rows.FavoriteActions(new rows.Favorites(memory), view, services)),
+    );
+    return favoriteActions;
+  };
+  const givenOrActive = (row: unknown, selected: unknown) =>
+    row === undefined ? [selectedTarget(services)] : rowsOf(row, selected);
+  add(commands.addFavorite, async (row, selected) => (await loadFavorites()).add(givenOrActive(row, selected)));
+  add(commands.removeFavorite, async (row, selected) => (await loadFavorites()).remove(givenOrActive(row, selected)));
+  add(commands.openFavorite, async row => {
+    if (isKeyTarget(row)) {
+      await vscode.commands.executeCommand(commands.openKey, row, { preserveFocus: true });
+      await (await loadFavorites()).markOpened(row);
+    }
+  });
+
   disposables.addAll(
     vscode.window.onDidChangeActiveTextEditor(editor => {
       if (editor?.document.uri.scheme === keyScheme) {
         services.selection.update(editor.document.uri.authority);
       }
     }),
-    registerTabs(services, 'table', async () => new (await load()).TableTabs(services), {
-      openAsTable: (tabs, row) => tabs.open(row),
+    registerTabs(services, 'table', async () => new (await load()).TableTabs(services, memory), {
+      openAsTable: async (tabs, row) => {
+        await tabs.open(row);
+        if (isPrefixTarget(row)) {
+          await (await loadFavorites()).markOpened(row);
+        }
+      },
     }),
     keyChanges.event(change => {
       const { calledOn } = change;
@@ -62,8 +93,9 @@ export function register(services: Services, memory: Memory): Disposable {
   const whenConnecting = disposables.add(
     connections.onDidChangeState(() => {
       disposables.delete(whenConnecting);
-      import('./rows').then(
-        ({ keepTreesCurrent }) => disposables.add(keepTreesCurrent(view, services)),
+      Promise.all([import('./rows'), loadFavorites()]).then(
+        ([{ keepTreesCurrent, Favorites }]) =>
+          disposables.add(keepTreesCurrent(view, { ...services, favorites: new Favorites(memory) })),
         error => log.error('Keeping the tree current', error),
       );
     }),

@@ -9,11 +9,11 @@ import { numberText } from '#report/messageText';
 import { setStatusBarMessage, showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { focusedRows } from '../shared/targets/focusedRow';
-import { findKeyOrPrefix, isKeyTarget } from '../shared/targets/keyTarget';
+import { findKeyOrPrefix, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import type { KeyChange } from '../shared/writes/keyChanges';
 import type { ConnectionTree } from './connectionTree';
 import type { KeyspaceView } from './keyspaceView';
-import { exists, isTreeNode, type TreeNode } from './treeNode';
+import { exists, type TreeNode } from './treeNode';
 
 /** Returns the selected rows, or else the focused one, which is then selected as well. */
 export async function rowsInFocus(view: KeyspaceView): Promise<readonly TreeNode[]> {
@@ -136,10 +136,7 @@ export async function copyNames(rows: readonly unknown[]): Promise<void> {
 }
 
 function findName(row: unknown): string | undefined {
-  if (isKeyTarget(row)) {
-    return row.name;
-  }
-  return isTreeNode(row) && row.kind === 'prefix' ? row.name : undefined;
+  return isKeyTarget(row) || isPrefixTarget(row) ? row.name : undefined;
 }
 
 function askForRow(): void {

@@ -10,7 +10,7 @@ import { exists, type GroupNode, type KeyNode, nodeId, type PrefixNode, type Pro
 /** Scheme of the URIs that decorate rows. */
 const scheme = 'etcdscope-row';
 
-type Decorated = RowMark['kind'] | 'plaintext' | 'deleted' | 'terminating' | 'corrupted' | 'unhealthy';
+type Decorated = RowMark['kind'] | 'plaintext' | 'deleted' | 'terminating' | 'corrupted' | 'unhealthy' | 'unseen';
 
 /** The maximum number of directories that have a decoration. */
 const maxDirectories = 5000;
@@ -23,6 +23,7 @@ const blankBadge = '\u2007';
 const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
   new: () => decoration('+', l10n.t('New just now'), 'gitDecoration.addedResourceForeground'),
   changed: () => decoration('●', l10n.t('Changed just now'), 'gitDecoration.modifiedResourceForeground'),
+  unseen: () => decoration('●', l10n.t('Changed since you last opened it'), 'gitDecoration.modifiedResourceForeground'),
   // These rows say their state in words, which need the room of a badge.
   deleted: () => decoration(undefined, l10n.t('Deleted'), 'disabledForeground'),
   terminating: () => decoration(undefined, l10n.t('Terminating'), 'editorWarning.foreground'),
@@ -77,6 +78,7 @@ export function findStateDecoration(row: PrefixNode | GroupNode): vscode.FileDec
   const found = [
     row.kind === 'prefix' ? ageDecoration(row) : undefined,
     row.problems && problemDecoration(row.problems),
+    row.kind === 'prefix' && row.favorite?.hasChanged ? decorations.unseen() : undefined,
   ].filter(each => each !== undefined);
   const [worst] = found;
   return worst && new vscode.FileDecoration(worst.badge, found.map(({ tooltip }) => tooltip).join(' · '), worst.color);
@@ -105,7 +107,8 @@ export function directoryUri(row: PrefixNode | GroupNode): vscode.Uri {
  * Returns a URI only while the row is decorated, because the decorations of other extensions are not intended for rows.
  */
 export function keyDecorationUri(row: KeyNode): vscode.Uri | undefined {
-  const decorated = exists(row) ? (decorationOfObject(row) ?? row.mark?.kind) : 'deleted';
+  const change = row.favorite?.hasChanged ? 'unseen' : row.mark?.kind;
+  const decorated = exists(row) ? (decorationOfObject(row) ?? change) : 'deleted';
   return decorated && vscode.Uri.from({ scheme, path: `/${decorated}` });
 }
 

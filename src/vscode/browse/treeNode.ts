@@ -64,7 +64,15 @@ export interface ConnectionNode extends ConnectionTarget {
   disconnects: number;
 }
 
-export interface PrefixNode extends ConnectionTarget {
+/** What a key or a directory has if it is shown among the favorites, in addition to its usual row. */
+interface FavoriteTraits {
+  /** The id of the usual row of the favorite that this row is, or is in. It makes the ids of both rows different. */
+  within?: string | undefined;
+  /** Present for the row of the favorite itself. Its state is unknown until `isRead`. */
+  favorite?: { readonly isRead: boolean; hasChanged: boolean };
+}
+
+export interface PrefixNode extends ConnectionTarget, FavoriteTraits {
   readonly kind: 'prefix';
   /** Ends with the delimiter. */
   readonly prefix: Uint8Array;
@@ -89,7 +97,7 @@ export interface PrefixNode extends ConnectionTarget {
   isResource?: boolean;
 }
 
-export interface KeyNode extends ConnectionTarget {
+export interface KeyNode extends ConnectionTarget, FavoriteTraits {
   readonly kind: 'key';
   readonly key: Uint8Array;
   readonly name: string;
@@ -194,9 +202,8 @@ export function nodeId(node: TreeNode): string {
     case 'group':
       return ` group ${node.group}`;
     case 'prefix':
-      return `${node.connectionId} prefix ${idOfBytes(node.prefix)}`;
     case 'key':
-      return `${node.connectionId} key ${idOfBytes(node.key)}`;
+      return `${node.within ?? node.connectionId} ${node.kind} ${idOfBytes(bytesOfNode(node))}`;
     case 'loadMore':
       return `${nodeId(node.parent)} ${node.page} ${node.shown}`;
     case 'deleted':
@@ -233,6 +240,11 @@ const nodeKinds: ReadonlySet<unknown> = new Set<TreeNode['kind']>([
 /** Returns true if a value is a row of this tree. */
 export function isTreeNode(value: unknown): value is TreeNode {
   return typeof value === 'object' && value !== null && 'kind' in value && nodeKinds.has(value.kind);
+}
+
+/** Returns true for the row of a favorite, and for the keys and directories below it. */
+export function isWithinFavorite(node: TreeNode): boolean {
+  return (node.kind === 'key' || node.kind === 'prefix') && node.within !== undefined;
 }
 
 /** Returns false for the row of a key or a directory that was deleted. */

@@ -14,13 +14,13 @@ import { shortened } from '#report/messageText';
 import type { Connection } from '../shared/connections/connection';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { chooseWritableConnection } from '../shared/dialogs/chooseConnection';
-import { showInputBox } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
 import { type ConnectionTarget, isConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { objectSettings } from '../shared/values/objectSettings';
 import { pendingKeys } from '../shared/values/pendingKeys';
+import { askNewKey } from './askNewKey';
 import { keyNameValidation, type NameProblem, nameError } from './keyNameInput';
 import { isShowOptions } from './openKey';
 
@@ -41,13 +41,12 @@ export async function newKey(services: Services, target: unknown, options?: unkn
   const parent = findDirectory(isConnectionTarget(target) ? target : services.selection.targets()[0], connection);
   // Fails before the user types anything.
   await requireWriteAccess(connections, connectionId, [prefixRange(parent)], 'any');
-  const prefix = keyText(parent);
-  const text = await showInputBox({
+  const text = await askNewKey({
     title: `${title}: ${shortened(connection.configuration.name)}`,
-    prompt: l10n.t('The full key. Nothing is written until you save.'),
-    value: prefix,
-    valueSelection: [prefix.length, prefix.length],
-    validateInput: keyNameValidation(services, connectionId, async key =>
+    text: keyText(parent),
+    delimiter: delimiterOf(connection.configuration),
+    reader: () => connections.reader(connectionId),
+    validate: keyNameValidation(services, connectionId, async key =>
       lookUp(
         await connections.reader(connectionId),
         key,

@@ -24,7 +24,6 @@ import { onDidCloseEditors, openDocuments, trackDocumentStates } from './openDoc
 import { documentSymbols, setDocumentLanguages } from './opening/documentLanguage';
 import { loadDocument } from './opening/loadDocument';
 import { ObjectForms } from './opening/objectForms';
-import { connectOpenedFolder } from './opening/openedFolder';
 import { EditCheck } from './problems/editCheck';
 import { EditProblems } from './problems/editProblems';
 import { showStoredProblems } from './problems/showProblems';
@@ -70,7 +69,6 @@ export function createDocuments(
     new KeyFileSystem(services, {
       bases,
       changes,
-      connecting: connectOpenedFolder(services).catch(error => log.error('Connecting a folder', error)),
       forms,
       permissions,
       problems,

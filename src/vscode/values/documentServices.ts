@@ -1,4 +1,3 @@
-import type * as vscode from 'vscode';
 import type { Memory, Services } from '../shared/services';
 
 export interface DocumentServices extends Services {
@@ -6,5 +5,4 @@ export interface DocumentServices extends Services {
   readonly memory?: Memory;
   /** Persists the revisions that unsaved texts are based on. */
   readonly workspaceMemory: Memory;
-  readonly storageUri: vscode.Uri;
 }

@@ -2,7 +2,6 @@
 export { createDocuments } from './createDocuments';
 export { toggleManagedFields } from './opening/objectForms';
 export { openAs } from './opening/openAs';
-export { openAsFolder } from './opening/openAsFolder';
 export { editDecryptedValue } from './saving/backupNotice';
 export { editEntry } from './secrets/editEntry';
 export { SecretPanels } from './secrets/openSecretPanels';

@@ -31,7 +31,6 @@ export function register(services: DocumentServices): Disposable {
     registerCommand(services, commands.openAs, async target =>
       (await load()).openAs(services, await documents.get(), target),
     ),
-    registerCommand(services, commands.openAsFolder, async row => (await load()).openAsFolder(services, row)),
     registerTabs(services, 'secretData', async () => new (await load()).SecretPanels(services), {
       showDecodedData: (panels, target) => panels.show(target),
     }),

@@ -37,7 +37,7 @@ const writing: Partial<Record<CommandName, object>> = {
 const skipped: readonly CommandName[] = [
   ...(['addConnection', 'editConnection', 'removeConnection', 'connect', 'disconnect'] as const),
   ...(['setEncryptionConfiguration', 'setKmsPlugin', 'showLog', 'openSettings'] as const),
-  ...(['openAsFolder'] as const),
+  ...(['addFavorite', 'removeFavorite', 'openFavorite'] as const),
   ...(['dismissResult', 'groupByNamespace', 'showKeysAsStored'] as const),
   'openSample',
   // These exist only after a document was opened.

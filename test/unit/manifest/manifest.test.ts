@@ -107,8 +107,6 @@ describe('manifest', () => {
         [commands.showSnapshotStatus, '3_etcd@2'],
         [commands.openLog, '3_etcd@3'],
         [commands.diagnose, '3_etcd@4'],
-        // For folders of keys, which VS Code cannot search.
-        [commands.searchValues, '4_search@1'],
       ],
     );
   });

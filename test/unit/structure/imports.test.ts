@@ -80,6 +80,7 @@ const loadedOnFirstUse = {
   ],
   'the schema': [
     'src/capabilities/knownRegistries',
+    'src/vscode/browse/favorites/liveFavorites',
     'src/vscode/browse/live/liveLevel',
     'src/vscode/shared/connections/firstChange',
   ],
@@ -90,6 +91,7 @@ const loadedOnFirstUse = {
     'src/core/kubernetes/messageDocument',
     'src/core/kubernetes/internal/messages/protoDescriptors',
     'src/core/kubernetes/findBrokenText',
+    'src/core/kubernetes/mergeText',
     'src/core/kubernetes/internal/validation',
     'src/core/kubernetes/internal/validation/cel',
   ],
@@ -110,6 +112,7 @@ const loadedOnFirstUse = {
   'the time of `get` for one key': [
     'src/capabilities/browse/shared/objectTables',
     'src/capabilities/browse/watchObjectTable',
+    'src/capabilities/browse/wideListing',
     'src/core/health/collectMembers',
     'src/core/health/clusterCondition',
   ],

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { detailTexts } from '#capabilities/keys/shared/objectDetailTexts';
 import type { KeyspaceModel } from '../keyspaceModel';
 import type { KeyNode, LevelNode, LoadedLevel } from '../treeNode';
@@ -11,8 +12,9 @@ const minFoldedRows = 3;
 const markTime = 3000;
 
 /** Returns what the row of a key shows beside its name at this moment. */
-export function keyDescription({ details }: KeyNode): string | undefined {
-  return details && detailTexts(details, Date.now()).join(' · ');
+export function keyDescription({ details, favorite }: KeyNode): string | undefined {
+  const texts = details && detailTexts(details, Date.now());
+  return (favorite?.hasChanged ? [l10n.t('changed'), ...(texts ?? [])] : texts)?.join(' · ');
 }
 
 /** Folds and removes the rows of deleted keys that are old enough. Returns true if the level must be drawn again. */
@@ -35,7 +37,7 @@ export function tidyDeletedRows(level: LoadedLevel): boolean {
 }
 
 /** Updates the ages and the marks of rows, which change with time alone, also in a file and in an outage. */
-export function ageRows(model: Pick<KeyspaceModel, 'showRows'>, { rows }: LoadedLevel): void {
+export function ageRows(model: Pick<KeyspaceModel, 'showRows'>, { rows }: Pick<LoadedLevel, 'rows'>): void {
   const keyRows = rows.filter(row => row.kind === 'key');
   const unmarked = keyRows.filter(({ mark }) => mark && Date.now() - mark.at >= markTime);
   for (const row of unmarked) {

@@ -44,6 +44,9 @@ export function countProblems(
   const { layout } = tree;
   const topRows = tree.loadedLevel(tree.root)?.rows ?? [];
   const counted = topRows.map(row => ({ row, problems: countRow(row) }));
+  for (const favorite of tree.favorites) {
+    countRow(favorite);
+  }
   const byGroup = groupBy(counted, ({ row }) => layout?.groupOf(row));
   for (const group of layout?.topRows()?.filter(row => row.kind === 'group') ?? []) {
     const members = byGroup.get(group);

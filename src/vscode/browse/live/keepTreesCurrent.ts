@@ -19,6 +19,7 @@ export interface ShownTrees extends Pick<LiveTreeOptions, 'showsChildren' | 'sho
 export type TreeServices = Pick<Services, 'connections' | 'keyChanges'> & {
   readonly facts: () => Promise<Pick<FactStore, 'secrets' | 'onDidChange'>>;
   readonly atRest?: LiveTreeOptions['atRest'];
+  readonly favorites?: LiveTreeOptions['favorites'];
   readonly log: Pick<Services['log'], 'error'>;
 };
 
@@ -27,7 +28,7 @@ const firstRowsTime = 500;
 
 /** Gives each loaded tree a `LiveTree`, and calls it when there is work. */
 export function keepTreesCurrent(view: ShownTrees, services: TreeServices): Disposable {
-  const { connections, keyChanges, atRest, log } = services;
+  const { connections, keyChanges, atRest, favorites, log } = services;
   const { model } = view;
   const liveTrees = new WeakMap<ConnectionTree, LiveTree>();
   let facts: Pick<FactStore, 'secrets'> | undefined;
@@ -37,6 +38,7 @@ export function keepTreesCurrent(view: ShownTrees, services: TreeServices): Disp
     return new LiveTree(model, tree, {
       store: isCurrent ? connections.find(connectionId)?.source?.store : undefined,
       atRest,
+      favorites,
       showsChildren: row => view.showsChildren(row),
       showsRowDetails: () => view.showsRowDetails(),
       isCutOff: () => connections.find(connectionId)?.condition?.outage !== undefined,

@@ -2,7 +2,7 @@
  * Keeps the rows of the keys in one level current. Loaded with the first key, because it needs the Kubernetes schema.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
+import type { AtRestValues, OpenOptions } from '#capabilities/encryption/shared/atRestValues';
 import { detailsOfPlainKey, type ObjectDetails, openDetails } from '#capabilities/keys/shared/objectDetails';
 import { compareBytes, emptyBytes } from '#core/base/bytes';
 import { nextKey } from '#core/base/keyRange';
@@ -21,8 +21,11 @@ import { cutAroundDirectories, type LevelPiece } from './levelPieces';
 /** The values that one read fetches, in bytes. 500 Pods have about 4 MiB. */
 const maxObjectBytes = 8 * 1024 * 1024;
 const rowsOfPage = 500;
-/** Only short values of other programs are shown. After so many bytes, only the leases of their keys are read. */
-const maxPlainBytes = 256 * 1024;
+/**
+ * Only the names and the short values of other programs are shown. After so many bytes, only the leases of their keys
+ * are read. 500 routes of a gateway have about 300 KiB.
+ */
+const maxPlainBytes = 1024 * 1024;
 /**
  * Maximum number of calls to KMS plugins for a level. A current API server has one seed for all values written since it
  * started.
@@ -71,10 +74,10 @@ export class LiveLevel {
       reader: tree.reader,
       store: options.store,
       maxRows: maxKeys,
-      summarize: (stored, signal) => this.summarize(stored, signal),
+      summarize: (stored, signal) => readKeyDetails(tree, stored, options.atRest, { signal, budget: this.budget }),
       wantsValue: (key, bytesRead) => {
         const pages = Math.max(1, Math.ceil(level.listedRows / rowsOfPage));
-        return bytesRead < pages * (this.isObject(key) ? maxObjectBytes : maxPlainBytes);
+        return bytesRead < pages * (isObjectKey(tree, key) ? maxObjectBytes : maxPlainBytes);
       },
     });
     this.live.onDidChange(() => options.changed());
@@ -214,21 +217,24 @@ export class LiveLevel {
     const { tree } = this;
     return this.level.parent === tree.root && (tree.isGrouped || tree.isLimited);
   }
+}
 
-  private isObject(key: Uint8Array): boolean {
-    return appearanceOfKey(key, this.tree.reader.etcdPrefixes).note !== undefined;
-  }
+function isObjectKey({ reader }: ConnectionTree, key: Uint8Array): boolean {
+  return appearanceOfKey(key, reader.etcdPrefixes).note !== undefined;
+}
 
-  private async summarize(stored: KeyValue, signal: AbortSignal): Promise<ObjectDetails | undefined> {
-    const { etcdPrefixes } = this.tree.reader;
-    const { key, value, isValueMissing } = stored;
-    if (!this.isObject(key)) {
-      return detailsOfPlainKey(stored, etcdPrefixes);
-    }
-    if (isValueMissing) {
-      return undefined;
-    }
-    const target = { connectionId: this.tree.root.connectionId, key };
-    return openDetails(target, value, this.options.atRest, etcdPrefixes, { signal, budget: this.budget });
+/** Returns what the row of a key shows beside its name. @throws EtcdscopeError `cancelled`. */
+export async function readKeyDetails(
+  tree: ConnectionTree,
+  stored: KeyValue,
+  atRest: LiveLevelOptions['atRest'],
+  options: OpenOptions,
+): Promise<ObjectDetails | undefined> {
+  const { etcdPrefixes } = tree.reader;
+  const { key, value, isValueMissing } = stored;
+  if (!isObjectKey(tree, key)) {
+    return detailsOfPlainKey(stored, etcdPrefixes);
   }
+  const target = { connectionId: tree.root.connectionId, key };
+  return isValueMissing ? undefined : openDetails(target, value, atRest, etcdPrefixes, options);
 }

@@ -3,6 +3,7 @@
  * receive every value below a directory, so directories are counted instead (`LevelPoller`). Nothing is read for a
  * level that nobody can see.
  */
+
 import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
 import type { SecretsReading } from '#capabilities/encryption/shared/secretsReading';
 import type { Disposable } from '#core/base/disposable';
@@ -11,7 +12,11 @@ import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { RowsFreshness } from '#core/etcd/liveRows';
 import { hasPage } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';
+import { updateFavoriteRows } from '../favorites/favoriteRows';
+import type { Favorites } from '../favorites/favorites';
+import type { LiveFavorites } from '../favorites/liveFavorites';
 import type { KeyspaceModel } from '../keyspaceModel';
+import type { LevelNode } from '../treeNode';
 import { exists, type KeyNode, type LoadedLevel, type ParentNode, type PrefixNode, type TreeNode } from '../treeNode';
 import { ageRows, tidyDeletedRows } from './ageRows';
 import { countProblems } from './countProblems';
@@ -22,6 +27,7 @@ export interface LiveTreeOptions {
   /** Absent for a file and for an earlier revision. */
   readonly store: EtcdReader | undefined;
   readonly atRest?: Pick<AtRestValues, 'open'> | undefined;
+  readonly favorites?: Favorites | undefined;
   /** Returns true if the view is visible, and neither the row nor one above it is collapsed. */
   showsChildren(row: TreeNode): boolean;
   /** Returns false if no value may be read. Keys are then polled together with the directories. */
@@ -69,6 +75,7 @@ export class LiveTree implements Disposable {
   private readonly poller: LevelPoller | undefined;
   private LiveLevel: typeof LiveLevel | undefined;
   private loading: Promise<void> | undefined;
+  private liveFavorites: Promise<LiveFavorites> | undefined;
 
   constructor(
     private readonly model: Pick<KeyspaceModel, 'show' | 'showRows'>,
@@ -83,6 +90,7 @@ export class LiveTree implements Disposable {
 
   dispose(): void {
     this.show([]);
+    this.followFavorites();
   }
 
   /**
@@ -91,6 +99,7 @@ export class LiveTree implements Disposable {
    */
   update(): void {
     this.show(this.tree.signal.aborted ? [] : this.findShownLevels(this.tree.root));
+    this.followFavorites();
     let watchesLeft = maxWatchesOfTree;
     for (const level of this.shown) {
       const live = this.prepare(level);
@@ -121,6 +130,7 @@ export class LiveTree implements Disposable {
       }
       ageRows(this.model, level);
     }
+    ageRows(this.model, { rows: this.tree.favorites });
     this.summarize();
   }
 
@@ -149,12 +159,35 @@ export class LiveTree implements Disposable {
     this.shown = levels;
   }
 
+  /** Follows the favorites while they can be seen. Other windows can add and remove them too. */
+  private followFavorites(): void {
+    const { model, tree, options } = this;
+    const { store, favorites } = options;
+    if (!store || !favorites) {
+      return;
+    }
+    const isShown = !tree.signal.aborted && options.showsChildren(tree.root);
+    const before = tree.favorites;
+    const rows = isShown ? updateFavoriteRows(tree, favorites) : [];
+    if (isShown && (rows.length !== before.length || rows.some((row, index) => row !== before[index]))) {
+      model.show(tree.root);
+    }
+    if (rows.length > 0) {
+      const changed = (row: LevelNode) => model.showRows([row]);
+      this.liveFavorites ??= import('../favorites/liveFavorites').then(
+        ({ LiveFavorites }) => new LiveFavorites(tree, { ...options, store, favorites, changed }),
+      );
+    }
+    this.liveFavorites?.then(live => live.follow(rows)).catch(options.logProblem);
+  }
+
   private findShownLevels(parent: ParentNode): readonly LoadedLevel[] {
     const level = this.tree.loadedLevel(parent);
     if (level?.readAt === undefined || !this.options.showsChildren(parent)) {
       return [];
     }
-    return [level, ...level.rows.flatMap(row => (row.kind === 'prefix' ? this.findShownLevels(row) : []))];
+    const rows = parent.kind === 'connection' ? [...this.tree.favorites, ...level.rows] : level.rows;
+    return [level, ...rows.flatMap(row => (row.kind === 'prefix' ? this.findShownLevels(row) : []))];
   }
 
   /** Returns what follows the keys of a level; undefined if it has none, or while the code for that is loading. */

@@ -14,18 +14,22 @@ import { pickConnection } from '../../shared/dialogs/chooseConnection';
 import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { delimiterOf } from '../../shared/settings';
-import { isConnectionTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
+import { isConnectionTarget, isPrefixTarget, type PrefixTarget } from '../../shared/targets/keyTarget';
 import { nameOf } from './openDifference';
 
 /**
  * Asks for everything that a comparison needs beyond the row it was called on. Returns undefined if the user dismisses
  * a prompt.
+ * @param target A directory can name the `other` directory, and nothing is asked then.
  */
 export async function askComparison(
   services: Pick<Services, 'connections' | 'selection'>,
   target: unknown,
 ): Promise<ComparisonRequest | undefined> {
   const { connections } = services;
+  if (isPrefixTarget(target) && 'other' in target && isPrefixTarget(target.other)) {
+    return requestDirectories(connections, target, target.other);
+  }
   const own = isConnectionTarget(target)
     ? connections.find(target.connectionId)
     : await pickConnection(services, {
@@ -42,6 +46,19 @@ export async function askComparison(
   const leftPrefix = ownSide === 'left' ? ownPrefix : otherPrefix;
   const prefix = ownSide === 'left' ? otherPrefix : ownPrefix;
   return { left, right, prefix, ...(!equalBytes(leftPrefix, prefix) && { leftPrefix }) };
+}
+
+function requestDirectories(
+  connections: Connections,
+  one: PrefixTarget,
+  other: PrefixTarget,
+): ComparisonRequest | undefined {
+  const [left, right] = [one, other].map(({ connectionId }) => {
+    const connection = connections.find(connectionId);
+    return connection && sideOf(connection, connection.browsedRevision);
+  });
+  const { prefix } = other;
+  return left && right && { left, right, prefix, ...(!equalBytes(one.prefix, prefix) && { leftPrefix: one.prefix }) };
 }
 
 interface OtherItem extends vscode.QuickPickItem {

@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import { decrypting } from '#capabilities/encryption/shared/decrypting';
 import { storesKubernetes } from '#capabilities/knownRegistries';
 import { emptyBytes, equalBytes } from '#core/base/bytes';
@@ -14,7 +13,6 @@ import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import type { Services } from '../../shared/services';
 import { focusedRows } from '../../shared/targets/focusedRow';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget, rowsOf } from '../../shared/targets/keyTarget';
-import { directoryFromUri } from '../../shared/targets/keyUri';
 import { loadMessageTypes } from '../../shared/values/messageTypeSettings';
 import { askQuery } from './askQuery';
 import { replaceValues } from './replaceValues';
@@ -40,8 +38,7 @@ export class ValueSearches implements Disposable {
   }
 
   /** Asks what to search for, in a connection or below a prefix, and lists what is found. */
-  async searchValues(row: unknown): Promise<void> {
-    const target = row instanceof vscode.Uri ? directoryFromUri(row) : row;
+  async searchValues(target: unknown): Promise<void> {
     const title = l10n.t('Search Values');
     const connection = await chooseConnection(this.services, target, { title });
     if (!connection) {

@@ -23,6 +23,8 @@ export interface KeyTarget extends ConnectionTarget {
 /** All keys that begin with the prefix. An empty prefix selects the whole keyspace. */
 export interface PrefixTarget extends ConnectionTarget {
   readonly prefix: Uint8Array;
+  /** The name that its row shows. */
+  readonly name?: string | undefined;
 }
 
 /** Several keys, each as it was at a revision of its own. */

@@ -2,10 +2,10 @@ import * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
 import type { Disposable } from '#core/base/disposable';
 import { EtcdscopeError } from '#core/base/errors';
-import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '#core/keyspace/keyPath';
+import { keyFromPath, maxDocumentKey, pathFromKey } from '#core/keyspace/keyPath';
 import type { ShownDataEntry } from '#core/kubernetes/dataEntries';
 import { keyScheme } from '#manifest/ids';
-import type { KeyTarget, PrefixTarget } from './keyTarget';
+import type { KeyTarget } from './keyTarget';
 
 /** Formats that show a value in addition to the document that can be edited. */
 export const documentFormats = ['yaml', 'json', 'hex', 'structure'] as const;
@@ -62,12 +62,6 @@ export function targetFromUri(uri: vscode.Uri): DocumentTarget {
     throw new EtcdscopeError('key.invalid', { path });
   }
   return { connectionId, key: keyFromPath(path), ...options };
-}
-
-/** Returns the directory that a folder in the Explorer shows; undefined for any other URI. */
-export function directoryFromUri({ scheme, authority: connectionId, path }: vscode.Uri): PrefixTarget | undefined {
-  const prefix = scheme === keyScheme ? prefixFromFolder(path) : undefined;
-  return prefix && { connectionId, prefix };
 }
 
 function queryFromOptions({ revision, format, entry }: DocumentOptions): string {

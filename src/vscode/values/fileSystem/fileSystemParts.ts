@@ -12,8 +12,6 @@ export interface KeyFileSystemParts {
   readonly bases: DocumentStates;
   /** Notifies VS Code of changed files. */
   readonly changes: { fireChanges(changes: vscode.FileChangeEvent[]): void };
-  /** Resolves when the cluster of a folder that the user has just opened is connected, or cannot be. */
-  readonly connecting: Promise<void>;
   readonly permissions: EditPermissions;
   readonly reads: PairedReads<LoadedDocument | undefined>;
   readonly problems: EditProblems;

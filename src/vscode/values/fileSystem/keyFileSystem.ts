@@ -5,8 +5,6 @@ import { errorAbout } from '#capabilities/errorAbout';
 import { DisposableOwner } from '#core/base/disposable';
 import { hasCode, isOutage, throwUnless } from '#core/base/errors';
 import { isEditError } from '#core/kubernetes/editError';
-import type { Connections } from '../../shared/connections/connection';
-import { FollowedConnections } from '../../shared/connections/followedConnections';
 import type { Services } from '../../shared/services';
 import { findOpenDocument, hasEditor, isOpenAsNotebook } from '../openDocuments';
 import { digestOfText, toBaseRevision } from '../saving/baseRevision';
@@ -28,7 +26,6 @@ const maxUnavailable = 100;
  */
 export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
   private readonly writer: FileWriter;
-  private readonly unreadFolders: UnreadFolders;
   private readonly unavailable = new LRUCache<string, true>({ max: maxUnavailable });
   /** The URIs of the files or folders that the user is creating. VS Code does not report which of the two they are. */
   private requestedFiles = new Set<string>();
@@ -39,12 +36,8 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
   ) {
     super();
     this.writer = new FileWriter(services, parts, uri => this.reload([{ uri }]));
-    this.unreadFolders = new UnreadFolders(services.connections, folder => {
-      this.showFolder(folder).catch(error => services.log.error(folder.path, error));
-    });
     this.disposables.addAll(
       this.writer,
-      this.unreadFolders,
       vscode.workspace.onWillCreateFiles(({ files }) => {
         this.requestedFiles = new Set(files.map(uri => uri.toString()));
       }),
@@ -72,7 +65,7 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
   }
 
   stat(uri: vscode.Uri): Promise<vscode.FileStat> {
-    return this.answerAboutFolder(uri, async () => {
+    return this.answer(uri, async () => {
       const stat = this.writer.takeStatAfterSave(uri) ?? (await this.statOfKey(uri).catch(ignoreRefusal));
       if (stat) {
         return stat;
@@ -127,7 +120,7 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
   }
 
   readDirectory(uri: vscode.Uri): Promise<[string, vscode.FileType][]> {
-    return this.answerAboutFolder(uri, async () => {
+    return this.answer(uri, async () => {
       const entries = await readDirectory(await fileReader(this.services.connections, uri), uri.path);
       if (!entries) {
         throw vscode.FileSystemError.FileNotFound(uri);
@@ -173,28 +166,6 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
         }),
       }
     );
-  }
-
-  /** Reports one of the files in a folder as new, so that VS Code reads the whole folder again. */
-  private async showFolder(folder: vscode.Uri): Promise<void> {
-    const [entry] = (await readDirectory(await fileReader(this.services.connections, folder), folder.path)) ?? [];
-    if (entry) {
-      this.fireChanges([{ type: vscode.FileChangeType.Created, uri: vscode.Uri.joinPath(folder, entry.name) }]);
-    }
-  }
-
-  /** As {@link answer}, for both calls with which the Explorer opens a folder. */
-  private async answerAboutFolder<T>(uri: vscode.Uri, task: () => Promise<T>): Promise<T> {
-    await this.parts.connecting;
-    try {
-      return await this.answer(uri, task);
-    } catch (error) {
-      const isUnavailable = error instanceof vscode.FileSystemError && error.code === 'Unavailable';
-      if (isUnavailable && vscode.workspace.getWorkspaceFolder(uri)) {
-        this.unreadFolders.add(uri);
-      }
-      throw error;
-    }
   }
 
   /** @param didFail Receives the error for VS Code and the original one. Not called if the user cancelled. */
@@ -251,51 +222,4 @@ function refusedOperation(): vscode.FileSystemError {
  */
 function ignoreRefusal(error: unknown): undefined {
   throwUnless(error, 'auth.permissionDenied');
-}
-
-/** Maximum number of folders to remember. */
-const maxFolders = 100;
-
-/**
- * Remembers folders that could not be read, because their cluster was not connected or did not respond. VS Code shows
- * them as empty until it learns of a new file in them. Never connects.
- */
-class UnreadFolders extends DisposableOwner {
-  private readonly folders = new LRUCache<string, vscode.Uri>({ max: maxFolders });
-  /** The condition of a connection is known only while something follows it. */
-  private readonly followed: FollowedConnections;
-
-  /** @param becameReadable Called for each of the folders once its cluster responds. */
-  constructor(
-    private readonly connections: Connections,
-    private readonly becameReadable: (folder: vscode.Uri) => void,
-  ) {
-    super();
-    this.followed = this.disposables.add(new FollowedConnections(connections));
-    this.disposables.add(connections.onDidChangeState(({ configuration }) => this.update(configuration.id)));
-    this.disposables.add(connections.onDidChangeCondition(({ configuration }) => this.update(configuration.id)));
-  }
-
-  add(folder: vscode.Uri): void {
-    this.folders.set(folder.toString(), folder);
-    if (this.connections.find(folder.authority)?.state.kind === 'connected') {
-      // The condition is from before the failure, and never changes if the cluster already responds again.
-      void this.connections.check(folder.authority).then(() => this.update(folder.authority));
-    }
-  }
-
-  /** @param id The connection whose condition is current. */
-  private update(id: string): void {
-    const waiting = new Set<string>();
-    for (const [name, folder] of [...this.folders]) {
-      const { state, condition } = this.connections.find(folder.authority) ?? {};
-      if (condition?.outage) {
-        waiting.add(folder.authority);
-      } else if (folder.authority === id && state?.kind === 'connected') {
-        this.folders.delete(name);
-        this.becameReadable(folder);
-      }
-    }
-    this.followed.set(waiting);
-  }
 }

@@ -4,7 +4,6 @@ import { type Disposable, DisposableStore } from '#core/base/disposable';
 import { isInRange } from '#core/base/keyRange';
 import type { KeyValue } from '#core/base/keyValue';
 import { readKey } from '#core/keyspace/readKey';
-import { keyScheme } from '#manifest/ids';
 import type { Connection } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';
@@ -58,11 +57,6 @@ export function followKeys(services: Services, fileSystem: KeyFileSystem, bases:
         return;
       }
       checkDocuments(uri => uri.authority === id);
-      // Folders of the workspace could not be read before the cluster was connected.
-      const folders = (vscode.workspace.workspaceFolders ?? []).filter(
-        ({ uri }) => uri.scheme === keyScheme && uri.authority === id,
-      );
-      fileSystem.reload(folders);
       if (generations.get(id) !== generation) {
         generations.set(id, generation);
         heldValues.forget(id);

@@ -68,7 +68,8 @@ async function setLanguage(document: vscode.TextDocument, language: GivenLanguag
 
 function languageOf(facts: DocumentFacts, document: vscode.TextDocument): GivenLanguage | undefined {
   const { entry, isSecret, protection } = facts;
-  const language = facts.language ?? languageOfText(document);
+  const language =
+    facts.language ?? (facts.keyValue ? undefined : languageOfName(document)) ?? languageOfText(document);
   if (!isSecret && !protection) {
     return languageWithoutAutoSave(document.uri, language ?? document.languageId) ?? language;
   }
@@ -88,6 +89,12 @@ function languageWithoutAutoSave(uri: vscode.Uri, languageId: string): GivenLang
     return undefined;
   }
   return languageId === 'yaml' || languageId === 'json' ? `etcd-${languageId}` : valueLanguage;
+}
+
+/** Returns the language of a new key that is named like a configuration file. Its text is still empty. */
+function languageOfName({ uri }: vscode.TextDocument): GivenLanguage | undefined {
+  const ending = /\.(yaml|yml|json|toml|properties)$/i.exec(uri.path)?.[1]?.toLowerCase();
+  return (ending === 'yml' ? 'yaml' : ending) as GivenLanguage | undefined;
 }
 
 /**
