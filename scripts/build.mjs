@@ -303,7 +303,7 @@ cpSync(join(root, 'node_modules/etcd3/proto'), join(root, 'proto'), { recursive:
 writeCompressed('node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.wasm', 'node-sqlite3-wasm.wasm', 11);
 
 // What Explore a Sample Cluster opens.
-writeCompressed('test/fixtures/kubernetes-a/snapshot.db.gz', 'sample-cluster.db', 11);
+writeCompressed('test/fixtures/sample/snapshot.db.gz', 'sample-cluster.db', 11);
 writeCompressed('test/fixtures/incidents/bad-rollout.tar.gz', 'sample-incident.tar', 9);
 cpSync(join(root, 'test/fixtures/trouble/sample.tar.gz'), join(root, 'dist/sample-diagnosis.tar.gz'));
 

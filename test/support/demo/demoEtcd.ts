@@ -16,9 +16,15 @@ export async function startDemoEtcd(directory: string, options: StartEtcdOptions
   return await startEtcd({ ...options, version, dataDirectory });
 }
 
-/** Writes the bundled state of a Kubernetes cluster as a snapshot file. Returns its path. */
-export async function unpackDemoSnapshot(file: string): Promise<string> {
-  const compressed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
+/**
+ * Writes the bundled state of a Kubernetes cluster as a snapshot file, and returns its path.
+ * @param fixture `sample` also has the keys of an application.
+ */
+export async function unpackDemoSnapshot(
+  file: string,
+  fixture: 'kubernetes-a' | 'sample' = 'kubernetes-a',
+): Promise<string> {
+  const compressed = join(repositoryRoot, 'test/fixtures', fixture, 'snapshot.db.gz');
   await pipeline(createReadStream(compressed), createGunzip(), createWriteStream(file));
   return file;
 }

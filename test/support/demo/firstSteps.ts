@@ -9,6 +9,7 @@ From the command palette (F1):
 
 - **etcd: Search Keys…** and a part of a name. Or expand \`/registry\`, then \`secrets\` and a namespace, and click a Secret.
 - **etcd: Watch…** and a prefix. Then change a ConfigMap and save it: the list shows what changed.
+- **etcd: Open as Table** and \`/gateway/routes/\`: an application's JSON values, with their fields as columns. Its YAML is below \`/config/\`.
 - **etcd: Show Members** and **etcd: Run Health Check**.
 - **etcd: Audit Encryption at Rest…**: which Secrets are stored as plaintext, and which are encrypted with what key.
 - **etcd: Search Keys…** and \`/registry/secrets/shop/gcm-opaque\`: a Secret that is encrypted at rest, with its provider and key.
@@ -25,6 +26,7 @@ Choose etcd in the activity bar on the left. No etcd could be started on this ma
 From the command palette (F1):
 
 - **etcd: Search Keys…** and a part of a name. Or expand \`/registry\`, then \`secrets\` and a namespace, and click a Secret.
+- **etcd: Open as Table** and \`/gateway/routes/\`: an application's JSON values, with their fields as columns.
 - **etcd: History…**: what has changed, and what was deleted.
 - **etcd: Audit Encryption at Rest…**: which Secrets are stored as plaintext, and which are encrypted with what key.
 - **etcd: Search Keys…** and \`/registry/secrets/shop/gcm-opaque\`: a Secret that is encrypted at rest, with its provider and key.

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { openEtcd } from '#core/etcd/openEtcd';
 import type { RunningEtcd } from '../etcd';
 import { startWorkload } from '../production/workload';
+import { writeApplicationKeys } from './applicationKeys';
 import { startDemoEtcd, unpackDemoSnapshot } from './demoEtcd';
 import { type DemoPlace, type DemoWindow, hasDesktop, openDesktop, openServer } from './demoWindow';
 import { firstSteps, firstStepsWithSnapshot } from './firstSteps';
@@ -47,6 +48,7 @@ export async function startDemo(step: Step): Promise<Demo> {
     if ('stop' in etcd) {
       undo.push(() => etcd.stop());
       const store = await openEtcd({ endpoints: etcd.endpoints });
+      await writeApplicationKeys(store);
       const workload = startWorkload(store);
       // A newcomer may break the cluster on purpose, so a write that failed is no error here.
       undo.push(() =>
@@ -84,7 +86,7 @@ async function preparePlace(directory: string, etcd: RunningEtcd | { problem: st
     await showOverviewAtStart(extensionsDirectory);
     await writeFile(join(folder, 'README.md'), firstSteps);
   } else {
-    const snapshot = await unpackDemoSnapshot(join(folder, 'kubernetes-a.db'));
+    const snapshot = await unpackDemoSnapshot(join(folder, 'kubernetes-a.db'), 'sample');
     await showOverviewAtStart(extensionsDirectory, snapshot);
     await writeFile(join(folder, 'README.md'), firstStepsWithSnapshot);
   }
