@@ -298,12 +298,12 @@ export const commandList = {
   addFavorite: {
     title: 'Add to Favorites',
     palette: [hasConnections],
-    menus: [keyspace.row('1_open@7', is('key', 'prefix'), is('live'), not(is('former', 'favorite')))],
+    menus: [keyspace.row('1_open@7', is('key', 'prefix'), is('live'), not(is('former', 'favorite')), one)],
   },
   removeFavorite: {
     title: 'Remove from Favorites',
     palette: [hasConnections],
-    menus: [keyspace.row('1_open@7', is('favorite'))],
+    menus: [keyspace.row('1_open@7', is('favorite'), one)],
   },
   openFavorite: { title: 'Open Favorite', palette: false },
   toggleManagedFields: {

@@ -176,7 +176,7 @@ describe('every reading capability', function () {
       const object = { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: { replicas: 1 }, status };
       await cluster.put(`${deployments}analytics/${name}`, JSON.stringify(object));
     }
-    const entries = { plain: `host=${host}`, partly: `host=${host}\ndb.password=correct-horse\n` };
+    const entries = { plain: `host=${host}`, partly: `host ${host}\npassword correct-horse\n` };
     for (const [name, text] of Object.entries(entries)) {
       const object = {
         apiVersion: 'v1',

@@ -7,7 +7,7 @@ import { bytesFromText, concatBytes } from '../base/bytes';
 import { readAtRestNames } from './atRestLabel';
 import { compressedPrefix, isCompressedObject } from './compressedStorage';
 import { decodeValue } from './decodeValue';
-import { type ConcealOptions, hasLostKind, Judge } from './internal/secrets/judge';
+import { type ConcealOptions, hasDuplicateNames, hasLostKind, Judge } from './internal/secrets/judge';
 import type { EtcdPrefixes } from './registryPath';
 import { describeRegistryKey } from './registryPath';
 import { writeJson } from './renderValue';
@@ -116,14 +116,8 @@ export function concealAsText(
     return { text, hasHiddenParts };
   }
   const stored = hasHiddenParts ? undefined : decodeContent(key, value, etcdPrefixes, defaultMaxSize);
-  const json = writeCompactJson(object);
-  // If a name occurs twice, only its last value was judged.
-  const isJudged = stored?.format === 'json' && countStrings(stored.text ?? '') === countStrings(json);
-  return { text: isJudged ? (stored.text ?? json) : json, hasHiddenParts };
-}
-
-function countStrings(json: string): number {
-  return json.replace(/\\./g, '').split('"').length;
+  const json = stored?.format === 'json' ? stored.text : undefined;
+  return { text: json && !hasDuplicateNames(json, object) ? json : writeCompactJson(object), hasHiddenParts };
 }
 
 /** How to hide the secrets of a value from an agent. Unlike `ConcealOptions`, it can be sent to a thread. */

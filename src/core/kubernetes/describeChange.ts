@@ -8,7 +8,7 @@ import type { ComparedObjects, FieldChanges } from './fieldChanges';
 import { findFieldChanges } from './fieldChanges';
 import { findPlainChanges } from './internal/fields/comparePlainValues';
 import { maxReadAtOnce } from './internal/fields/configurationFile';
-import { changedLines, hasLines, withoutLastBreaks } from './internal/lineChanges';
+import { changedLines, hasLines, mayContainSecret, withoutLastBreaks } from './internal/lineChanges';
 import type { JsonObject } from './json';
 import { maskValue } from './maskValue';
 import type { EtcdPrefixes } from './registryPath';
@@ -204,8 +204,10 @@ function comparePlainValues({
   isPlain,
   max = defaultMax,
 }: Comparison): ValueChange | undefined {
-  const areSingleLines = [before, after].every(({ object, text = '' }) => object === undefined && !hasLines(text));
-  const changes = isPlain && !isSecret && !areSingleLines ? findPlainChanges(key, before, after, max) : undefined;
+  const isShownWhole = ({ object, text = '' }: DecodedValue) =>
+    object === undefined && !hasLines(text) && !mayContainSecret(text);
+  const needsFields = isPlain && !isSecret && !(isShownWhole(before) && isShownWhole(after));
+  const changes = needsFields ? findPlainChanges(key, before, after, max) : undefined;
   // If only the layout of a file has changed, its lines say more.
   return changes && (changes.fields.length > 0 || after.object !== undefined)
     ? { what: 'fields', ...changes, isPlain: true }
@@ -267,7 +269,7 @@ function textChange(before: string, after: string, max: number): ValueChange {
     const fields = lines.slice(0, max).map(describe => ({ path: '', ...describe() }));
     return { what: 'fields', fields, omitted: lines.length - fields.length };
   }
-  const shown = shownPair(...withoutLastBreaks(before, after));
+  const shown = [before, after].some(mayContainSecret) ? {} : shownPair(...withoutLastBreaks(before, after));
   return shown.before === undefined || shown.after === undefined
     ? { what: 'bytes' }
     : { what: 'text', before: shown.before, after: shown.after };

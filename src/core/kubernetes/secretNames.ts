@@ -3,19 +3,20 @@ import { latin1FromBytes } from '../base/bytes';
 
 /** Words that mean a secret wherever they are in a name. */
 const strongWords =
-  /pass(?:wor[dt]|wd|phrase|code)|secret|token|credential|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac|sshpass|pgpass|secureJson/i;
+  /pass(?:wor[dt]|wd|phrase|code)|secret|token(?!iz)|credential|mnemonic|密码|密钥|私钥|口令|令牌|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac|sshpass|pgpass|secureJson/i;
 
 /** Words that mean a secret at the end of a name: `DB_PASS`, but not `passCount`. */
 const lastWords =
-  /^(?:(?!(?:by|com|over|under|proxy|multi|low|high)pass)[a-z]*(?:pass|pwd)|(?:db|root|bind|admin|user)?pw|auth|authorization|cookie|dsn|creds?|psk|salt|jwt|bearer|totp|keytab|keystore)$/;
+  /^(?:(?!(?:by|com|over|under|proxy|multi|low|high)pass)[a-z]*(?:pass|pwd)|(?:db|root|bind|admin|user)?pw|auth|authorization|cookie|dsn|creds?|psk|salt|jwt|bearer|totp|keytab|keystore|pin|sk)$/;
 
 /** Words that can follow without changing the meaning, as in `client-key-data` or `db_pass_prod`. */
 const forms =
   /^(?:prod|production|staging|dev|test|old|new|current|data|b|base|hash|hashed|value|pem|json|txt|hex|string|plain|encoded)$/;
 
-/** What makes a key or a code a secret. Alone, Kubernetes uses these words for labels, taints and entries. */
+/** What makes a key, a code or a header a secret. Alone, Kubernetes uses these words for labels, taints and entries. */
 const qualifiers: Readonly<Record<string, RegExp>> = {
   key: /^(?:en(?:c|crypt(?:ion|ed)?)|decrypt(?:ion)?|crypto|cipher|sign(?:ing)?|master|client|session|licen[cs]e|account|auth|app|ssh|tls|ssl|unseal|root|(?:pre)?shared|aes|rsa|jwt|storage|deploy|admin|service|server|consumer|subscription|webhook|recovery|gossip|write|secure|security|static|priv|routing|integration|activation|certificate)$/,
+  header: /^(?:auth|authorization)$/,
   code: /^(?:auth|authorization|device|recovery|backup|access|verification)$/,
 };
 
@@ -61,7 +62,7 @@ const descriptions: readonly (readonly [name: RegExp, value: RegExp])[] = [
   [/(?:file|path|dir)$/i, /^\.{0,2}\/[\w./-]{1,250}$/],
   [/(?:url|uri|endpoint)$/i, /^https?:\/\/[\w.:/-]{1,250}$/],
   [/(?:name|namespace|class|mode|existingSecret)$/i, /^[a-z][a-z\d.-]{0,252}$/],
-  [/(?:ttl|seconds|timeout|size|length|expiration|lifetime|max_?tokens)$/i, /^\d{1,10}[smhd]?$/],
+  [/(?:ttl|seconds|timeout|size|length|limit|count|expiration|lifetime|max_?tokens)$/i, /^\d{1,10}[smhd]?$/],
 ];
 
 /** Returns true for a value such as that of `POSTGRES_PASSWORD_FILE`, `secretProviderClass` or `TOKEN_TTL`. */

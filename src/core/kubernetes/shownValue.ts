@@ -4,6 +4,7 @@ import { bytesFromText } from '../base/bytes';
 import { hasCredential, isEncodedCredential } from './credentials';
 import type { DecodedValue } from './decodedValue';
 import { hideCredentials } from './hideCredentials';
+import { hasApplicationSecret } from './internal/secrets/applicationForms';
 import { isJsonObject, type JsonObject, type JsonValue } from './json';
 import { hasOpaque, looksRandom } from './opaqueText';
 import type { EtcdPrefixes } from './registryPath';
@@ -205,6 +206,7 @@ export function isSecretText(key: Uint8Array, text: string, etcdPrefixes: EtcdPr
     namesSecret(text) ||
     (text.includes('\\u') && namesSecret(withoutEscapes(text))) ||
     holdsCredential(text) ||
+    hasApplicationSecret(text) ||
     hasOpaque(text, '')
   );
 }

@@ -51,10 +51,8 @@ export function register(services: Services, memory: Memory): Disposable {
     );
     return favoriteActions;
   };
-  const givenOrActive = (row: unknown, selected: unknown) =>
-    row === undefined ? [selectedTarget(services)] : rowsOf(row, selected);
-  add(commands.addFavorite, async (row, selected) => (await loadFavorites()).add(givenOrActive(row, selected)));
-  add(commands.removeFavorite, async (row, selected) => (await loadFavorites()).remove(givenOrActive(row, selected)));
+  add(commands.addFavorite, async row => (await loadFavorites()).add(row ?? selectedTarget(services)));
+  add(commands.removeFavorite, async row => (await loadFavorites()).remove(row ?? selectedTarget(services)));
   add(commands.openFavorite, async row => {
     if (isKeyTarget(row)) {
       await vscode.commands.executeCommand(commands.openKey, row, { preserveFocus: true });

@@ -7,7 +7,7 @@ import { commands } from '#manifest/commands';
 import { eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { RecentWrites } from '#vscode/shared/writes/recentWrites';
-import { acceptUntilEnd } from '../connections/quickInput';
+import { acceptUntilEnd, quickPickOf } from '../connections/quickInput';
 import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
 import { pressButton } from '../shownParts';
 import {
@@ -168,19 +168,21 @@ describe('creating and deleting keys', function () {
 
     it('begins with the prefix of the row, takes escapes, and refuses keys that exist', async function () {
       await cluster.put('/rows/taken', '');
-      const taken = await typing(this, '/rows/taken', [], () => run(commands.newKey, prefix('/rows/')));
-      assert.equal(taken.asked?.value, '/rows/');
-      assert.deepEqual(taken.asked?.valueSelection, [6, 6]);
-      assert.equal(vscode.window.activeTextEditor, undefined);
-      const problem = async (text: string) => {
-        const found = await taken.asked?.validateInput?.(text);
-        return typeof found === 'object' && found !== null ? found.severity : found;
+      const pick = await quickPickOf(this, commands.newKey, prefix('/rows/'));
+      assert.equal(pick.value, '/rows/');
+      await eventually('the completion', () => pick.items.some(({ label }) => label === 'taken'));
+      const firstRows = {
+        '/rows/taken': /^This key already exists/,
+        '/rows/\\q': /backslash|escape/,
+        '/rowss/a': /^Create This Key There are no keys with the prefix/,
+        '/rows/\\xff': /^Create This Key Nothing is written/,
       };
-      assert.equal(await problem(''), vscode.InputBoxValidationSeverity.Error);
-      assert.equal(await problem('/rows/\\q'), vscode.InputBoxValidationSeverity.Error);
-      assert.equal(await problem('/rowss/a'), vscode.InputBoxValidationSeverity.Warning);
-      assert.equal(await problem('/rows/\\xff'), undefined);
-      await typing(this, '/rows/\\xff', [], () => run(commands.newKey, prefix('/rows/')));
+      for (const [text, expected] of Object.entries(firstRows)) {
+        pick.value = text;
+        await eventually(text, () => assert.match(`${pick.items[0]?.label} ${pick.items[0]?.detail}`, expected));
+      }
+      await vscode.commands.executeCommand('workbench.action.acceptSelectedQuickOpenItem');
+      await eventually('the editor', () => vscode.window.tabGroups.activeTabGroup.activeTab !== undefined);
       const expected = uriOf(Uint8Array.of(...bytes('/rows/'), 0xff));
       const shown = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
       assert.ok(shown instanceof vscode.TabInputText);

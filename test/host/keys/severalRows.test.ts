@@ -196,7 +196,7 @@ describe('several selected rows', function () {
     assert.ok(input instanceof vscode.TabInputTextDiff);
     assert.equal(label, 'a ↔ c');
     await run(commands.compareSelected, key('/a'), key('/b/1'), key('/c'));
-    assert.deepEqual(messages, ['Select two keys to compare their values.']);
+    assert.deepEqual(messages, ['Select two keys or two directories to compare them.']);
   });
 
   it('are restored together from an earlier revision, and nothing else', async function () {

@@ -3,6 +3,7 @@
 import { diffArrays } from 'diff';
 import type { FieldChange } from '../fieldChange';
 import { namesSecret, shownPair } from '../shownValue';
+import { hasApplicationSecret } from './secrets/applicationForms';
 
 /**
  * The work that is left to match lines that moved, in pairs of lines: enough for 400 changed lines of each text. Texts
@@ -38,12 +39,17 @@ export function changedLines(
   after: string,
   budget = newMatchingBudget(),
 ): readonly (() => Omit<FieldChange, 'path'>)[] {
-  const isHidden = namesSecret(before) || namesSecret(after);
+  const isHidden = [before, after].some(mayContainSecret);
   return compareLines(before, after, budget).map(change => () => ({
     line: change.line,
     what: classifyChange(change.before, change.after),
     ...(!isHidden && shownPair(...withoutIndentation(change))),
   }));
+}
+
+/** Returns true if no part of a text without fields may be shown. */
+export function mayContainSecret(text: string): boolean {
+  return namesSecret(text) || hasApplicationSecret(text);
 }
 
 export function classifyChange(before: unknown, after: unknown): FieldChange['what'] {

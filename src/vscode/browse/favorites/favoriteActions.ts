@@ -8,6 +8,7 @@ import type { Event } from '#core/base/emitter';
 import { isInRange } from '#core/base/keyRange';
 import { maxDocumentKey } from '#core/keyspace/keyPath';
 import { keyScheme } from '#manifest/ids';
+import { isCluster } from '#report/connectionConfiguration';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
@@ -50,26 +51,28 @@ export class FavoriteActions implements Disposable {
     this.disposables.dispose();
   }
 
-  async add(rows: readonly unknown[]): Promise<void> {
-    for (const target of this.findTargets(rows)) {
-      const { connectionId } = target;
-      if (this.favorites.list(connectionId).length >= maxFavorites && !this.favorites.find(target)) {
-        void showInformationMessage(
-          l10n.t(
-            'A connection can have {0} favorites. To add a favorite, remove a different one first.',
-            String(maxFavorites),
-          ),
-        );
-        return;
-      }
-      await this.favorites.add(target);
-      this.view.showFavorites(connectionId);
-      await this.markOpened(target);
+  async add(row: unknown): Promise<void> {
+    const target = this.findTarget(row);
+    if (!target || this.favorites.find(target)) {
+      return;
     }
+    if (this.favorites.list(target.connectionId).length >= maxFavorites) {
+      void showInformationMessage(
+        l10n.t(
+          'A connection can have {0} favorites. To add a favorite, remove a different one first.',
+          String(maxFavorites),
+        ),
+      );
+      return;
+    }
+    await this.favorites.add(target);
+    this.view.showFavorites(target.connectionId);
+    await this.markOpened(target);
   }
 
-  async remove(rows: readonly unknown[]): Promise<void> {
-    for (const target of this.findTargets(rows)) {
+  async remove(row: unknown): Promise<void> {
+    const target = this.findTarget(row);
+    if (target) {
       await this.favorites.remove(target);
       this.view.showFavorites(target.connectionId);
     }
@@ -101,15 +104,15 @@ export class FavoriteActions implements Disposable {
     }
   }
 
-  /** Returns the keys and directories of clusters among some rows, and says so if there are none. */
-  private findTargets(rows: readonly unknown[]): readonly KeysRow[] {
-    const targets = rows
-      .filter(row => isKeyTarget(row) || isPrefixTarget(row))
-      .filter(row => rangeOfRow(row).key.length <= maxDocumentKey)
-      .filter(({ connectionId }) => this.services.connections.find(connectionId)?.configuration.file === undefined);
-    if (targets.length === 0) {
-      void showInformationMessage(l10n.t('Select a key or a directory of a cluster in the etcd view first.'));
+  /** Returns a row if it can be a favorite, and otherwise says what can. */
+  private findTarget(row: unknown): KeysRow | undefined {
+    if ((isKeyTarget(row) || isPrefixTarget(row)) && rangeOfRow(row).key.length <= maxDocumentKey) {
+      const connection = this.services.connections.find(row.connectionId);
+      if (connection && isCluster(connection)) {
+        return row;
+      }
     }
-    return targets;
+    void showInformationMessage(l10n.t('Select a key or a directory of a cluster in the etcd view first.'));
+    return undefined;
   }
 }

@@ -54,9 +54,7 @@ export class Favorites {
   }
 
   async add(target: KeysRow): Promise<void> {
-    if (!this.find(target)) {
-      await this.memory.update(memoryKey, [...this.read(), identify(target)]);
-    }
+    await this.memory.update(memoryKey, [...this.read(), identify(target)]);
   }
 
   async remove(target: KeysRow): Promise<void> {

@@ -17,12 +17,18 @@ export interface Scalar extends TextSpan {
 export type FieldMap = Map<string, FieldTree>;
 export type FieldTree = Scalar | FieldTree[] | FieldMap;
 
+/** An anchor or a tag of YAML. It is no field, but it can say what a value is. */
+export interface Label {
+  readonly name: string;
+  /** True for an anchor that an alias uses. */
+  isUsed: boolean;
+}
+
 export interface ParsedText {
   readonly tree: FieldMap | FieldTree[];
   /** In the order of the text. Each begins with its `#`, and ends before the line ending. */
   readonly comments: readonly TextSpan[];
-  /** The anchors and tags of YAML, which can say what a value is although they are not fields. */
-  readonly labels: readonly string[];
+  readonly labels: readonly Label[];
 }
 
 /** Configuration files are rarely nested ten levels deep. */

@@ -47,7 +47,7 @@ export function parseProperties(text: string): ParsedText {
 
 function readValue(source: string): Scalar['value'] {
   const [first = ''] = source;
-  const isQuoted = first === '"' || first === "'";
+  const isQuoted = first === '"' || first === "'" || first === '`';
   // The line is the end of a block in base64, or a shell would read the next lines as a part of this value.
   if (first === '=' || (isQuoted && !source.includes(first, 1))) {
     throw new NoFieldsError();

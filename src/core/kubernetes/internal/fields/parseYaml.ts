@@ -4,6 +4,7 @@ import { readYamlDocuments, YamlNestingError } from '../../../base/yamlDocuments
 import {
   type FieldMap,
   type FieldTree,
+  type Label,
   maxFieldDepth,
   NoFieldsError,
   type ParsedText,
@@ -50,8 +51,8 @@ function parseDocuments(text: string, maxTokens: number, comments: TextSpan[]): 
 const noValue: Scalar = { start: 0, end: 0, value: null };
 
 class TreeBuilder {
-  readonly labels: string[] = [];
-  private readonly targets = new Map<Alias, Node | undefined>();
+  readonly labels: Label[] = [];
+  private readonly targets = new Map<Alias, Node>();
   private readonly scalars = new Map<Node, Scalar>();
 
   constructor(private nodesLeft: number) {}
@@ -75,16 +76,26 @@ class TreeBuilder {
 
   /** The library would search the whole document for each alias. */
   private findAnchors(document: Document.Parsed): void {
-    const anchors = new Map<string, Node>();
+    const anchors = new Map<string, { readonly node: Node; readonly label: Label }>();
+    const addLabel = (name: string) => {
+      const label = { name, isUsed: false };
+      this.labels.push(label);
+      return label;
+    };
     visit(document, {
-      Alias: (_, alias) => void this.targets.set(alias, anchors.get(alias.source)),
+      Alias: (_, alias) => {
+        const anchor = anchors.get(alias.source);
+        if (anchor) {
+          anchor.label.isUsed = true;
+          this.targets.set(alias, anchor.node);
+        }
+      },
       Value: (_, node) => {
         if (node.anchor) {
-          anchors.set(node.anchor, node);
-          this.labels.push(node.anchor);
+          anchors.set(node.anchor, { node, label: addLabel(node.anchor) });
         }
         if (node.tag) {
-          this.labels.push(node.tag);
+          addLabel(node.tag);
         }
       },
     });

@@ -14,10 +14,13 @@ import { mentionsSecret } from '../../secretNames';
 import { containsSecretObject, isSecretKind } from '../../secretObjects';
 import { hiddenMark, lastApplied } from '../../shownValue';
 import { unpackValue } from '../../unpackValue';
+import { writeCompactJson } from '../../valueLine';
+import { isIdentifier } from '../../valueNames';
 import { type ConfigurationFile, maxReadAtOnce, readConfigurationFile } from '../fields/configurationFile';
 import { hasLines } from '../lineChanges';
+import { endsWithSecret, hasApplicationSecret, isSecretByContext, isSettingOfSection } from './applicationForms';
 import { maskFile } from './maskFile';
-import { isSecretField, isSecretWithParent, secretElements, wordsBefore } from './secretFields';
+import { isSecretField, secretElements, wordsBefore } from './secretFields';
 
 export interface ConcealOptions {
   /** Returns the text that replaces a secret. Equal secrets should have equal texts. */
@@ -52,6 +55,12 @@ export function hasLostKind(json: string, parsed: JsonValue): boolean {
   return count > 0 && count > kindsIn(writeJson(parsed));
 }
 
+/** Returns true if parsing has dropped a field of JSON, so that its text has a value that was never judged. */
+export function hasDuplicateNames(json: string, parsed: JsonValue): boolean {
+  const countQuotes = (text: string) => text.replace(/\\./g, '').split('"').length;
+  return countQuotes(json) > countQuotes(writeCompactJson(parsed));
+}
+
 interface Place {
   readonly isKubernetes: boolean;
   readonly depth: number;
@@ -65,9 +74,9 @@ const outside: Place = { isKubernetes: false, depth: 0, name: '' };
 
 /**
  * What is hidden below a field. `object`: everything except what identifies the object. `metadata`: the annotations.
- * `base64`: everything, after decoding it like the data of a Secret.
+ * `section`: everything except the settings of an application's section such as `auth`. `base64`: everything, after decoding it like the data of a Secret.
  */
-type Secrecy = 'none' | 'object' | 'metadata' | 'base64' | 'all';
+type Secrecy = 'none' | 'object' | 'metadata' | 'section' | 'base64' | 'all';
 
 /** Judges the parts of one value. */
 export class Judge {
@@ -160,7 +169,10 @@ export class Judge {
       return this.hide(bytesFromText(writeJson(value)));
     }
     const isSecret = given === 'none' ? secretElements(value, outer.program) : () => true;
-    return value.map((item, index) => this.value(item, place, isSecret(index) ? 'all' : 'none'));
+    const secretIndex = !place.isKubernetes && endsWithSecret(value) ? value.length - 1 : undefined;
+    return value.map((item, index) =>
+      this.value(item, place, isSecret(index) || index === secretIndex ? 'all' : 'none'),
+    );
   }
 
   /**
@@ -197,7 +209,7 @@ export class Judge {
     });
   }
 
-  /** In a text of several lines without fields, the value of a secret can be on any line after its name. */
+  /** In a text without fields, the value of a secret can be on any line after its name. */
   private freeText(text: string, place: Place): string | undefined {
     const credentials = credentialsIn(text);
     for (const each of credentials) {
@@ -206,8 +218,9 @@ export class Judge {
     const isSecret =
       credentials.length > 0 ||
       isEncodedCredential(text) ||
-      (text.trimEnd().includes('\n') && mentionsSecret(text)) ||
-      (!place.isKubernetes && statesSecret.test(text));
+      ((place.depth === 0 || text.trimEnd().includes('\n')) && mentionsSecret(text)) ||
+      // What remains around the copy of a password would reveal it, as `ql` does for `postgres`.
+      (!place.isKubernetes && (hasApplicationSecret(text) || this.own.isIn(text)));
     if (isSecret || this.hasPackedSecret(text, place)) {
       return undefined;
     }
@@ -224,8 +237,11 @@ export class Judge {
    * Programs keep maps from tokens to users.
    */
   private name(name: string, secrecy: Secrecy, { isKubernetes }: Place): string {
-    const mayBeToken = secrecy === 'all' || (!isKubernetes && this.options.hidesOpaque);
-    const isSecret = name.includes('://') ? hasCredential(name) : mayBeToken && looksRandom(name);
+    const isInSecret = secrecy === 'all' || secrecy === 'section';
+    const isToken =
+      ((isInSecret || (!isKubernetes && this.options.hidesOpaque)) && looksRandom(name)) ||
+      (secrecy === 'section' && name.length >= minTokenLength && isIdentifier(name));
+    const isSecret = name.includes('://') ? hasCredential(name) : isToken;
     return isSecret || this.own.isIn(name) ? this.hide(bytesFromText(name)) : name;
   }
 
@@ -248,10 +264,10 @@ export class Judge {
   }
 
   /** Returns true if nothing in the content of a text would be hidden. */
-  private isClean({ object, text, kind }: DecodedValue, { depth, name }: Place): boolean {
+  private isClean({ format, object, text, kind }: DecodedValue, { depth, name }: Place): boolean {
     const before = this.hidden;
     const place = { isKubernetes: kind !== undefined, depth: depth + 1, name };
-    if (depth > maxDepth || (object !== undefined && text !== undefined && hasLostKind(text, object))) {
+    if (depth > maxDepth || (format === 'json' && hasDuplicateNames(text ?? '', object ?? null))) {
       return false;
     }
     this.value(object ?? text ?? null, place, 'none');
@@ -294,9 +310,8 @@ export class Judge {
 /** The fields in which Events, conditions and controllers report in free text. */
 const messageField = /^(?:note|reason)$|(?:message|error)s?$/i;
 
-/** A note such as "the password for the dashboard is swordfish". */
-const statesSecret = /(?:pass(?:word|wd|phrase)|secret|token|api.?key)\b[^.\n]{0,60}?\s(?:is|was)\s+\S/i;
-
+/** Characters. A shorter id in a map of secrets is more likely that of a user. */
+const minTokenLength = 16;
 /** Characters. No shorter text has both a name and a value. */
 const minSecretText = 4;
 /** What is taken from the budget for a word that can be a token, and for a text that is unpacked. */
@@ -321,10 +336,12 @@ function secrecyOf(object: JsonObject, name: string, secrecy: Secrecy, place: Pl
     case 'metadata':
       return name === 'annotations' ? 'all' : 'none';
     case 'none':
-      if (!isKubernetes && isSecretWithParent(place.name, name)) {
-        return 'all';
+      if (isSecretField(object, name, isKubernetes)) {
+        return !isKubernetes && isJsonObject(field) ? 'section' : 'all';
       }
-      return isSecretField(object, name, isKubernetes) ? 'all' : 'none';
+      return !isKubernetes && isSecretByContext(place.name, object, name) ? 'all' : 'none';
+    case 'section':
+      return isSettingOfSection(name, field) ? 'none' : 'section';
     default:
       return secrecy;
   }

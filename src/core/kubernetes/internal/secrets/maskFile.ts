@@ -8,7 +8,7 @@ import { childOf, isJsonObject, type JsonValue } from '../../json';
 import { isSecretName } from '../../secretNames';
 import { holdsCredential, namesSecret } from '../../shownValue';
 import type { ConfigurationFile } from '../fields/configurationFile';
-import type { FieldTree, Scalar, TextSpan } from '../fields/fieldTree';
+import type { FieldTree, Label, Scalar, TextSpan } from '../fields/fieldTree';
 
 export interface FileJudge {
   /** Returns the text that replaces a secret. */
@@ -42,10 +42,10 @@ export function maskFile(file: ConfigurationFile, concealed: JsonValue, judge: F
       hidden.set(scalar, isHiddenDifferently ? judge.hide(String(scalar.value)) : String(shown));
     }
   });
-  if (!isComparable || file.labels.some(label => isSecretName(label) || holdsCredential(label))) {
+  const lines = new Lines(file.text);
+  if (!isComparable || hasSecretLabel(file)) {
     return undefined;
   }
-  const lines = new Lines(file.text);
   const blocks = groupComments(file, lines);
   const ordered = [...scalars].filter(isMaskable).sort((a, b) => a.start - b.start);
   const inLines = findScalarsWithCredentials(file, ordered);
@@ -59,7 +59,7 @@ export function maskFile(file: ConfigurationFile, concealed: JsonValue, judge: F
   for (const [scalar, shown] of hidden) {
     replacements.set(scalar, writeScalar(file, scalar, shown));
   }
-  for (const comment of findSecretComments(file, blocks, [...hidden.keys()], lines, judge)) {
+  for (const comment of findSecretComments(file, blocks, { all: ordered, hidden }, lines, judge)) {
     replacements.set(comment, `# ${judge.hide(slice(file, comment))}`);
   }
   return replaceSpans(file.text, replacements);
@@ -81,6 +81,15 @@ function compareScalars(
     take(tree, shown);
   }
   return shown !== undefined;
+}
+
+/** YAML reads a password without quotes that begins with `!` or `&` as a tag or an anchor. */
+function hasSecretLabel({ labels, text }: ConfigurationFile): boolean {
+  const mayBePassword = ({ name, isUsed }: Label) => !isUsed && !name.startsWith('tag:yaml.org');
+  return (
+    labels.some(({ name }) => isSecretName(name) || holdsCredential(name)) ||
+    (labels.some(mayBePassword) && namesSecret(text))
+  );
 }
 
 function isMaskable({ value }: Scalar): boolean {
@@ -114,6 +123,10 @@ function findScalarsWithCredentials(
   return found;
 }
 
+/** "The admin password" and "token for the bot", but not "refill of the token bucket". */
+const callsValueSecret =
+  /pass(?:word|wd|phrase)|密[码钥]|(?:secret|token|credentials?|(?:api|access|private).?key)(?:\W{0,9}$|\s(?:for|of|from|used|to)\b|\s?[(:,])/im;
+
 /** Returns the strings that a comment above them or beside them calls a secret, as in `db: x # the password`. */
 function findScalarsNamedByComments(
   file: ConfigurationFile,
@@ -121,10 +134,13 @@ function findScalarsNamedByComments(
   blocks: readonly CommentBlock[],
   lines: Lines,
 ): readonly Scalar[] {
-  const naming = blocks.filter(block => namesSecret(readBlock(file, block)));
+  const naming = blocks.filter(block => callsValueSecret.test(readBlock(file, block)));
   const namedLines = new Set(naming.map(block => (block.isTrailing ? block.firstLine : block.lastLine + 1)));
   return scalars.filter(({ value, start }) => typeof value === 'string' && namedLines.has(lines.find(start)));
 }
+
+/** A line that was commented out. In a section of secrets, it is one too. */
+const formerEntry = /^(?:- |["']?[\w.-]{1,100}["']? ?[:=] ?)\S/m;
 
 /** Characters. A shorter secret is also a part of ordinary words. */
 const minCopied = 4;
@@ -138,10 +154,15 @@ const maxCopied = 200;
 function findSecretComments(
   file: ConfigurationFile,
   blocks: readonly CommentBlock[],
-  hidden: readonly Scalar[],
+  scalars: { readonly all: readonly Scalar[]; readonly hidden: ReadonlyMap<Scalar, string> },
   lines: Lines,
   judge: FileJudge,
 ): readonly TextSpan[] {
+  const hidden = [...scalars.hidden.keys()];
+  const isAmongHidden = ({ start }: TextSpan) => {
+    const next = firstNotBefore(index => (scalars.all[index] as Scalar).start < start, scalars.all.length);
+    return [scalars.all[next - 1], scalars.all[next]].some(scalar => scalar && scalars.hidden.has(scalar));
+  };
   const hiddenLines = new Set(hidden.flatMap(({ start, end }) => [lines.find(start), lines.find(end - 1)]));
   const secrets = hidden.map(({ value }) => String(value).trim()).filter(({ length }) => length >= minCopied);
   const isSecret = (block: CommentBlock) => {
@@ -153,6 +174,7 @@ function findSecretComments(
     }
     const text = readBlock(file, block);
     return (
+      (formerEntry.test(text) && block.comments.some(isAmongHidden)) ||
       namesSecret(text) ||
       namesSecret(lines.read(lineBefore)) ||
       secrets.some(secret => text.includes(secret)) ||

@@ -33,14 +33,6 @@ export function isSecretField(object: JsonObject, name: string, isKubernetes: bo
   return names.some(each => pairedName.test(each) && typeof object[each] === 'string' && marks(object[each]));
 }
 
-/**
- * Returns true if a field is secret because of the name of its parent: `key` within `api`, which a properties file
- * writes as `api.key`.
- */
-export function isSecretWithParent(parent: string, name: string): boolean {
-  return /^(?:key|code)s?$/i.test(name) && isSecretName(`${parent}.${name}`);
-}
-
 function describesSecret(name: string, field: JsonValue | undefined): boolean {
   return (typeof field === 'string' || typeof field === 'number') && refersToSecret(name, String(field));
 }

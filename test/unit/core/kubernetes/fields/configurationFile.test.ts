@@ -120,6 +120,15 @@ describe('a change of an application value', () => {
     assert.equal(words, 'status 1 → 0 · update_time 1 → 2');
   });
 
+  it('shows the settings that only resemble secrets', () => {
+    const file =
+      'limit:\n  key: remote_addr\nauth:\n  type: oidc\n  x: y\n# Refill of the token bucket\nmode: smooth\ntokenizer: words\n';
+    assert.equal(
+      describeWrite(undefined, file),
+      'created: limit.key=remote_addr, auth.type=oidc, auth.x=(hidden), mode=smooth, tokenizer=words',
+    );
+  });
+
   it('shows the start of a value that is new or gone, unless its key has a secret name', () => {
     assert.equal(describeWrite(undefined, '10.0.0.1:80'), 'created: 10.0.0.1:80');
     assert.equal(describeWrite('a: 1\ntoken: x\n', undefined), 'last value: a=1, token=(hidden)');
