@@ -15,6 +15,9 @@ const { host } = openPage<typeof table, undefined>({
   onError: problem.show,
 });
 
+/** Milliseconds that the question for the kind can take to get the focus. What is typed until then belongs to it. */
+const maxQuestionDelay = 2000;
+let typesAheadUntil = 0;
 let grid: TableGrid | undefined;
 const heading = createTableHeading({
   filter: text => host.post('filter', text),
@@ -34,6 +37,9 @@ const heading = createTableHeading({
 document.getElementById('root')?.append(heading.element, problem.element);
 document.addEventListener('keydown', takeShortcut, { capture: true });
 window.addEventListener('focus', () => requestAnimationFrame(focusRows));
+window.addEventListener('blur', () => {
+  typesAheadUntil = 0;
+});
 host.post('ready');
 
 function show(frame: TableFrame): void {
@@ -60,9 +66,15 @@ function focusRows(): void {
 function takeShortcut(event: KeyboardEvent): void {
   const isTyping = event.composedPath()[0] instanceof HTMLInputElement;
   const isPlain = !isTyping && !isCommand(event);
-  if ((isPlain && event.key === '/') || (isCommand(event) && !event.shiftKey && event.key.toLowerCase() === 'f')) {
+  if (isPlain && event.key.length === 1 && performance.now() < typesAheadUntil) {
+    host.post('typeAhead', event.key);
+  } else if (
+    (isPlain && event.key === '/') ||
+    (isCommand(event) && !event.shiftKey && event.key.toLowerCase() === 'f')
+  ) {
     heading.focusFilter();
   } else if (isPlain && event.key === ':') {
+    typesAheadUntil = performance.now() + maxQuestionDelay;
     host.post('chooseKind');
   } else {
     return;

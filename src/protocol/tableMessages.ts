@@ -131,6 +131,8 @@ export const table = contract({
       deleteSelected: nothing,
       copySelected: nothing,
       chooseKind: nothing,
+      /** A character that was typed after `:`, before the question of `chooseKind` had the focus. */
+      typeAhead: text(2),
       chooseNamespace: nothing,
       retry: nothing,
     },

@@ -8,13 +8,13 @@ import { readAtRestNames } from './atRestLabel';
 import { compressedPrefix, isCompressedObject } from './compressedStorage';
 import { decodeValue } from './decodeValue';
 import { type ConcealOptions, hasDuplicateNames, hasLostKind, Judge } from './internal/secrets/judge';
+import { writeCompactJson } from './json';
 import type { EtcdPrefixes } from './registryPath';
 import { describeRegistryKey } from './registryPath';
 import { writeJson } from './renderValue';
 import { isSecretByName } from './secretObjects';
 import { hiddenMark } from './shownValue';
 import { decodeContent } from './unpackValue';
-import { writeCompactJson } from './valueLine';
 
 /** The default limit of etcd for a value. */
 const defaultMaxSize = 1.5 * 1024 * 1024;

@@ -114,18 +114,18 @@ export function findFieldChanges(compared: ComparedObjects): ComparedFields {
 /** Maps that appear with their first entry and disappear with their last one. The entry is the news. */
 const smallMaps: ReadonlySet<unknown> = new Set(['annotations', 'labels', 'nodeSelector']);
 
-/** A new section with more fields is reported as one change. */
+/** A section with more fields that is added or removed is reported as one change. */
 const maxFieldsOfSection = 3;
 
 /** Returns true if an object that was added or removed is reported as its fields, which shows their values. */
-function isListedByEntries({ isPlain }: Walk, path: Path, object: JsonObject, isAdded: boolean): boolean {
+function isListedByEntries({ isPlain }: Walk, path: Path, object: JsonObject): boolean {
   const count = Object.keys(object).length;
-  return count > 0 && (smallMaps.has(path.at(-1)) || (isPlain === true && isAdded && count <= maxFieldsOfSection));
+  return count > 0 && (smallMaps.has(path.at(-1)) || (isPlain === true && count <= maxFieldsOfSection));
 }
 
 function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: JsonValue | undefined): void {
   const only = (before === undefined) === (after === undefined) ? undefined : (before ?? after);
-  if (isJsonObject(only) && path.length < maxDepth && isListedByEntries(walk, path, only, before === undefined)) {
+  if (isJsonObject(only) && path.length < maxDepth && isListedByEntries(walk, path, only)) {
     compareMembers(walk, path, before === undefined ? {} : only, after === undefined ? {} : only);
   } else if (before === undefined && Array.isArray(only) && only.length > 0 && path.at(-1) === 'env') {
     compareElements(walk, path, [], only);

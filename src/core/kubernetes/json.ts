@@ -175,3 +175,23 @@ export function pathText(path: readonly (string | number)[]): string {
     })
     .join('');
 }
+
+/**
+ * Returns JSON without spaces. Unlike `JSON.stringify`, it keeps whole numbers of any size.
+ * @param maxLength Characters after which the fields and elements that remain are omitted.
+ */
+export function writeCompactJson(value: JsonValue, maxLength = Number.POSITIVE_INFINITY): string {
+  if (typeof value !== 'object' || value === null) {
+    return typeof value === 'bigint' ? String(value) : JSON.stringify(value);
+  }
+  const isList = isJsonList(value);
+  let text = '';
+  for (const [name, item] of isList ? value.entries() : Object.entries(value)) {
+    if (text.length > maxLength) {
+      break;
+    }
+    text += `${text && ','}${isList ? '' : `${JSON.stringify(name)}:`}`;
+    text += writeCompactJson(item, maxLength - text.length);
+  }
+  return isList ? `[${text}]` : `{${text}}`;
+}

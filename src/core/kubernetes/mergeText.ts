@@ -2,25 +2,28 @@
 
 import { findBrokenText } from './findBrokenText';
 import { readConfigurationFile } from './internal/fields/configurationFile';
-import { mergeLines } from './internal/fields/mergeLines';
+import { mergeLines, type Overlap } from './internal/fields/mergeLines';
 import { childOf, equalJson, isJsonObject, type JsonValue, objectAt } from './json';
 import { shownPathText } from './shownValue';
 
 /** Why two edits of a text have no common result. */
 export type MergeObstacle =
-  /** `line` is counted from 1, in the text of the user. */
-  | { readonly reason: 'overlap'; readonly line: number }
   /** Both have set or removed these fields on different lines, or one has moved a field that the other has set. */
-  | { readonly reason: 'sameField'; readonly fields: readonly string[] }
-  | { readonly reason: 'broken' };
+  { readonly reason: 'sameField'; readonly fields: readonly string[] } | { readonly reason: 'broken' };
+
+/** The places of a text that both have changed, if the names of fields do not say enough about them. */
+export interface LineConflicts {
+  readonly overlaps: readonly Overlap[];
+  /** The fields that only the other side has changed, on lines that the result takes from `mine`. */
+  readonly discarded: readonly string[];
+}
 
 export interface MergedText {
   /** Has the changes of both, and the lines of `mine` for the conflicts. It keeps comments and layout. */
   readonly text: string;
-  /** The fields that both have changed to different values, on the same lines. */
+  /** The fields that both have changed to different values. */
   readonly conflicts: readonly string[];
-  /** The lines of `mine` that both have changed, counted from 1. Empty if `conflicts` names all of them. */
-  readonly conflictingLines: readonly number[];
+  readonly lineConflicts?: LineConflicts;
 }
 
 /**
@@ -28,41 +31,50 @@ export interface MergedText {
  * is still valid, and that each field has the value that its editor gave it. Takes long for long texts.
  */
 export function mergeText(before: string, mine: string, theirs: string): MergedText | MergeObstacle {
-  const { lines, replacedByBoth, overlap } = mergeLines(splitLines(before), splitLines(mine), splitLines(theirs));
-  // Only the last line of a text can lack its line ending.
-  const unended = lines.slice(0, -1).findIndex(line => !/[\r\n]$/.test(line));
-  if (overlap !== undefined || unended >= 0) {
-    return { reason: 'overlap', line: overlap ?? unended + 1 };
-  }
-  const text = lines.join('');
+  const { text, overlaps } = mergeWithLastLine(before, mine, theirs);
   const [old, own, other, merged] = [before, mine, theirs, text].map(
     each => readConfigurationFile(each, { isUnlimited: true })?.fields,
   );
-  const check: FieldCheck = { conflicts: [], lost: [] };
+  const check: FieldCheck = { conflicts: [], lostOfMine: [], lostOfTheirs: [] };
   if (old !== undefined && own !== undefined && other !== undefined) {
     checkField(check, [], { old, own, other, merged });
   }
-  const { conflicts, lost } = check;
+  const { conflicts, lostOfMine, lostOfTheirs: discarded } = check;
   const isUnreadable = own !== undefined && other !== undefined && merged === undefined;
   if (isUnreadable || (text !== mine && findBrokenText(theirs, text))) {
     // A field that both have added is there twice.
     return conflicts.length > 0 ? { reason: 'sameField', fields: conflicts } : { reason: 'broken' };
   }
-  if (lost.length > 0 || conflicts.length > replacedByBoth.length) {
-    return { reason: 'sameField', fields: [...new Set([...conflicts, ...lost])] };
+  const replacesTheirs = overlaps.some(({ kind }) => kind !== 'additions');
+  if (lostOfMine.length > 0 || (conflicts.length + discarded.length > 0 && !replacesTheirs)) {
+    return { reason: 'sameField', fields: [...new Set([...conflicts, ...lostOfMine, ...discarded])] };
   }
-  return { text, conflicts, conflictingLines: conflicts.length < replacedByBoth.length ? replacedByBoth : [] };
+  const isExplained =
+    discarded.length === 0 && overlaps.length <= conflicts.length && overlaps.every(({ kind }) => kind === 'line');
+  return isExplained ? { text, conflicts } : { text, conflicts, lineConflicts: { overlaps, discarded } };
 }
 
-function splitLines(text: string): string[] {
-  return text.match(/[^\r\n]*(?:\r\n?|\n)|[^\r\n]+/g) ?? [];
+/**
+ * Merges the line ending at the end of a text on its own. Otherwise, whoever appends to a text without one would also
+ * change its last line.
+ */
+function mergeWithLastLine(before: string, mine: string, theirs: string) {
+  const isEnded = (text: string) => /[\r\n]/.test(text.slice(-1));
+  const ending = /\r\n?|\n/.exec(theirs)?.[0] ?? '\n';
+  const split = (text: string) => (isEnded(text) ? text : text + ending).match(/[^\r\n]*(?:\r\n?|\n)/g) ?? [];
+  const { lines, overlaps } = mergeLines(split(before), split(mine), split(theirs));
+  const text = lines.join('');
+  const keepsEnding = isEnded(isEnded(mine) === isEnded(before) ? theirs : mine);
+  return { text: keepsEnding ? text : text.slice(0, text.endsWith('\r\n') ? -2 : -1), overlaps };
 }
 
 interface FieldCheck {
   /** The fields that both have changed to different values. */
   readonly conflicts: string[];
-  /** The fields that have a different value in the result than the side that changed them gave them. */
-  readonly lost: string[];
+  /** The fields that the result does not have as `mine` has set them. */
+  readonly lostOfMine: string[];
+  /** The other fields that the result does not have as `theirs` has them. */
+  readonly lostOfTheirs: string[];
 }
 
 /** One field in the four texts. It is undefined in a text that does not have it. */
@@ -90,8 +102,9 @@ function checkField(check: FieldCheck, path: readonly string[], { old, own, othe
   if (isChangedByBoth) {
     check.conflicts.push(shownPathText(path));
   }
-  if (!equalJson(merged, equalJson(own, old) ? other : own)) {
-    check.lost.push(shownPathText(path));
+  const isMine = !equalJson(own, old);
+  if (!equalJson(merged, isMine ? own : other)) {
+    (isMine ? check.lostOfMine : check.lostOfTheirs).push(shownPathText(path));
   }
 }
 

@@ -1,8 +1,9 @@
 /** Writes fields and values as one line of text, for a cell, a row of the tree or a line of the watch. */
 
 import { visibleText } from '../base/visibleText';
-import { isJsonList, isJsonObject, type JsonValue } from './json';
+import { isJsonList, isJsonObject, type JsonValue, writeCompactJson } from './json';
 import type { MaskedValue } from './maskValue';
+import { findValueLabels } from './valueNames';
 
 /** Characters. A wide table has room for about this many. */
 const maxLineLength = 200;
@@ -21,7 +22,7 @@ export function valueLine(masked: MaskedValue): string | undefined {
     return undefined;
   }
   if (masked.format === 'json') {
-    return textLine(writeCompactJson(masked.fields, maxRead));
+    return startOfJson(masked.fields);
   }
   let line = '';
   for (const [path, value] of listLeaves(masked.fields)) {
@@ -31,6 +32,17 @@ export function valueLine(masked: MaskedValue): string | undefined {
     }
   }
   return textLine(line);
+}
+
+/** Characters that even a narrow cell shows. */
+const minVisibleLength = 80;
+
+/** JSON often begins with ids and times. If it is cut off, its name and its address therefore come first. */
+function startOfJson(fields: JsonValue): string {
+  const json = writeCompactJson(fields, maxRead);
+  const labels = json.length > maxLineLength ? Object.values(findValueLabels(fields)) : [];
+  const start = json.slice(0, minVisibleLength);
+  return textLine([...labels.filter(label => label && !start.includes(label)), json].join(' · '));
 }
 
 /** Returns the text of one field. That of a list of scalars is `GET, POST`. */
@@ -67,24 +79,4 @@ export function* listLeaves(value: JsonValue, path = ''): Generator<readonly [pa
   } else {
     yield [path, typeof value === 'object' ? JSON.stringify(value) : String(value)];
   }
-}
-
-/**
- * Returns JSON without spaces. Unlike `JSON.stringify`, it keeps whole numbers of any size.
- * @param maxLength Characters after which the fields and elements that remain are omitted.
- */
-export function writeCompactJson(value: JsonValue, maxLength = Number.POSITIVE_INFINITY): string {
-  if (typeof value !== 'object' || value === null) {
-    return typeof value === 'bigint' ? String(value) : JSON.stringify(value);
-  }
-  const isList = isJsonList(value);
-  let text = '';
-  for (const [name, item] of isList ? value.entries() : Object.entries(value)) {
-    if (text.length > maxLength) {
-      break;
-    }
-    text += `${text && ','}${isList ? '' : `${JSON.stringify(name)}:`}`;
-    text += writeCompactJson(item, maxLength - text.length);
-  }
-  return isList ? `[${text}]` : `{${text}}`;
 }

@@ -66,13 +66,13 @@ export function askNewKey(question: NewKeyQuestion): Promise<string | undefined>
   });
   Object.assign(pick, {
     title: question.title,
-    value: question.text,
-    valueSelection: [question.text.length, question.text.length],
     placeholder: l10n.t('The full key. Nothing is written until you save.'),
     ignoreFocusOut: true,
     sortByLabel: false,
   });
   pick.show();
+  // A text that is there from the start is selected, and the first key would replace it.
+  pick.value = question.text;
   void update(question.text);
   return answer.finally(() => {
     typing.abort();

@@ -128,6 +128,7 @@ describe("an application's keys", () => {
     await eventually('the merge', async () =>
       assert.equal(await read(checkout), createCheckoutFile('prod', 80, 'warn')),
     );
+    await page.locator('.statusbar').getByText('merged with the changes of another client').waitFor();
     await waitForEditorText(page, 'level: warn');
     await replaceLine(page, 'max: 80', 'max: 90');
     await put(checkout, createCheckoutFile('prod', 70, 'error'));
@@ -141,8 +142,10 @@ describe("an application's keys", () => {
 
   it('are created with a completed path, and as YAML if they are named so', async () => {
     const { page } = workbench();
-    await runCommand(page, 'etcd: New Key…');
-    await quickInput(page).locator('input').first().fill('/config/st');
+    await chooseFromContextMenu(treeRow(page, 'config'), 'New Key…');
+    await quickInput(page).getByText('prod/', { exact: true }).waitFor();
+    await page.keyboard.type('st');
+    await quickInput(page).getByText('prod/', { exact: true }).waitFor({ state: 'detached' });
     await quickInput(page).getByText('staging/', { exact: true }).click();
     await quickInput(page).getByText('mail.properties').waitFor();
     await page.keyboard.type('checkout.yaml');

@@ -236,7 +236,7 @@ describe('an etcd without Kubernetes, by keyboard', () => {
       const { page, screenshot } = workbench();
       await put('/config/a', 'host: db\nport: 2\n');
       await put(longKey, '3');
-      await row('line 2 "port: 1" → "port: 2"').waitFor();
+      await row('port 1 → 2').waitFor();
       await row('replicas').waitFor();
       const [start, end] = await row('replicas').locator('.cut-text > *').all();
       assert.equal(await end?.textContent(), '/replicas');

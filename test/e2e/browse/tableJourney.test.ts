@@ -196,6 +196,18 @@ describe('the table as a browser', () => {
     assert.equal(await panel().locator('[aria-sort=ascending]:visible').count(), 0, 'The order is kept by name');
   });
 
+  it('opens a kind in a namespace as k9s does, and leads back with Escape', async () => {
+    const { page } = workbench();
+    await page.keyboard.press(':');
+    await quickInput(page).getByPlaceholder('Choose a kind').waitFor();
+    await enterText(page, 'po batch');
+    await waitForActiveTab(page, 'Pods · batch');
+    await row('job-101').click();
+    await page.keyboard.press('Escape');
+    await waitForActiveTab(page, 'Events · shop');
+    await row('pod/checkout').waitFor();
+  });
+
   it('shows other keys with their values, leases and locks, also after a reload', async () => {
     const { page } = workbench();
     await page.keyboard.press(':');
@@ -205,7 +217,7 @@ describe('the table as a browser', () => {
       .filter({ hasText: /[1-5]\dm/ })
       .filter({ hasText: 'holder' })
       .waitFor();
-    await row('password').getByText('<not shown>').waitFor();
+    await row('password').getByText('(hidden)').waitFor();
     await page.keyboard.press('/');
     await page.keyboard.type('mode');
     await waitForCount('1 of 3 keys');

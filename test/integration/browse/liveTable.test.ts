@@ -282,6 +282,7 @@ describe('a live table', function () {
       'payments.shop': 3,
       'limit-count': 13,
       'status=0': 5,
+      'status!=1': 5,
       'cart-list|cart1-list': 2,
       '!methods=get': 13,
     };

@@ -3,7 +3,7 @@
 import { getOrCreate } from '#core/base/collections';
 import { visibleText } from '#core/base/visibleText';
 import { isTimestampName } from '#core/kubernetes/fieldChanges';
-import { fieldAt, isJsonObject, type JsonValue, pathText } from '#core/kubernetes/json';
+import { childOf, type JsonValue, objectAt, pathText } from '#core/kubernetes/json';
 import { hasHiddenMark } from '#core/kubernetes/shownValue';
 import { fieldLine } from '#core/kubernetes/valueLine';
 import { type FieldRole, findFieldRole, isIdentifier } from '#core/kubernetes/valueNames';
@@ -34,6 +34,8 @@ const maxDefaultColumns = 4;
 /** Limits for the fields that are offered. A map with addresses as its names has different fields in each row. */
 const maxDepth = 6;
 const maxFields = 2000;
+/** More elements of a list than a cell has room for. */
+const maxElements = 50;
 
 /** The titles of the columns that are not fields. */
 const fixedTitles = new Set(['KEY', 'VALUE', 'TTL', 'LOCK', 'LEASE', 'REVISION']);
@@ -49,16 +51,31 @@ export function columnTitle(path: ColumnPath): string {
  * other cells are empty.
  */
 export function listValueCells({ fields, start }: ValueRow, columns: readonly ColumnPath[]): readonly string[] {
-  const values = columns.map(path => fieldAt(fields, path));
+  const values = columns.map(path => path.reduce(readField, fields));
   const cells = values.map(value => (value === undefined ? '' : fieldLine(value)));
   return [...cells, cells.some(cell => cell !== '') ? '' : start];
+}
+
+/** In a list of objects, returns the field of each of them, such as the `address` of all `nodes`. */
+function readField(value: JsonValue | undefined, name: string): JsonValue | undefined {
+  if (!Array.isArray(value)) {
+    return childOf(value, name);
+  }
+  const found = value.slice(0, maxElements).flatMap(element => childOf(element, name) ?? []);
+  return found.length > 0 ? found : undefined;
+}
+
+function listNames(value: JsonValue | undefined): ReadonlySet<string> {
+  const objects = Array.isArray(value) ? value.slice(0, maxElements) : [value];
+  return new Set(objects.flatMap(object => Object.keys(objectAt(object))));
 }
 
 /** Returns the fields of some rows, in the order in which they first appear. */
 export function findFields(rows: readonly SampledRow[]): readonly FoundField[] {
   const found = new Map<string, { path: ColumnPath; cells: Map<number, string>; isNested: boolean }>();
   const visit = (object: JsonValue | undefined, parent: ColumnPath, row: number) => {
-    for (const [name, value] of isJsonObject(object) && parent.length < maxDepth ? Object.entries(object) : []) {
+    for (const name of parent.length < maxDepth ? listNames(object) : []) {
+      const value = readField(object, name) ?? null;
       const path = [...parent, name];
       const id = JSON.stringify(path);
       if (found.size < maxFields || found.has(id)) {
@@ -117,22 +134,23 @@ function rateField(field: FoundField, rows: readonly SampledRow[]): number {
   const filled = [...cells].filter(([, cell]) => cell !== '' && !hasHiddenMark(cell));
   const coverage = filled.length / rows.length;
   const repeatsKey = filled.every(([row, cell]) => rows[row]?.name.split('/').at(-1) === cell);
-  if (isNested || coverage <= 0.5 || repeatsKey) {
+  if (coverage <= 0.5 || repeatsKey || isTimestampName(path.at(-1) ?? '')) {
     return 0;
   }
   const texts = filled.map(([, cell]) => cell);
   const role = findRole(field);
   const distinct = new Set(texts).size;
-  if (distinct === 1 && role === roles.other) {
+  const isMost = (isSo: (text: string) => boolean) => texts.filter(isSo).length * 2 > texts.length;
+  const isLong = isMost(text => text.length > maxUsualLength);
+  // A state is the same in all rows until one of them fails. A single row has no variety at all.
+  const mayBeConstant = role === roles.state || role === roles.name || (rows.length === 1 && role === roles.address);
+  // A short map can consist of addresses, as in `nodes: {"10.0.0.1:80": 1}`.
+  if ((distinct === 1 && !mayBeConstant) || (isNested && (role !== roles.address || isLong))) {
     return 0;
   }
   const variety = rows.length > 1 ? Math.log(distinct) / Math.log(rows.length) : 0;
-  const isMost = (isSo: (text: string) => boolean) => texts.filter(isSo).length * 2 > texts.length;
-  const isUnreadable =
-    isTimestampName(path.at(-1) ?? '') ||
-    isMost(text => text.length > maxUsualLength || (text.length >= 10 && isIdentifier(text)));
-  // A state is the same in all rows until one of them fails, so a field without variety still has some use.
   const bonus = distinct === 1 ? role.bonus / 4 : role.bonus;
+  const isUnreadable = isLong || isMost(text => text.length >= 10 && isIdentifier(text));
   return ((variety + bonus) * coverage * (isUnreadable ? 0.02 : 1)) / path.length;
 }
 

@@ -32,7 +32,7 @@ export function detailSentences(details: ObjectDetails, now: number): string[] {
     details.isCompressed && l10n.t('The API server has compressed it, and etcdscope cannot read that format yet'),
     encryptedBy !== undefined && l10n.t('Encrypted at rest by {0}', nameText(encryptedBy)),
     details.status !== undefined && l10n.t('Status: {0}', shortened(details.status)),
-    details.valueName !== undefined && l10n.t('Named {0} in its value', shortened(details.valueName)),
+    details.valueName !== undefined && l10n.t('From its value: {0}', shortened(details.valueName)),
     details.hasLease && l10n.t('Has a lease'),
     isDecrypted && l10n.t('Decrypted on this machine to show these details'),
     isTerminating && l10n.t('Terminating: its deletion was requested'),

@@ -13,8 +13,8 @@ import { maskValue } from '#core/kubernetes/maskValue';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
 import { wholeObject } from '#core/kubernetes/shownValue';
 import type { ObjectSummary } from '#core/kubernetes/tableLayout';
-import { valueLine } from '#core/kubernetes/valueLine';
-import { findValueName, isIdentifier } from '#core/kubernetes/valueNames';
+import { textLine, valueLine } from '#core/kubernetes/valueLine';
+import { findValueLabels, isIdentifier } from '#core/kubernetes/valueNames';
 import type { ConnectionKey } from '#report/connectionConfiguration';
 import type { AtRestValues, OpenOptions } from '../../encryption/shared/atRestValues';
 
@@ -134,12 +134,20 @@ function previewValue(
     return {};
   }
   const masked = maskValue(key, value, etcdPrefixes);
-  const valueName = endsWithId && masked.kind === 'fields' ? findValueName(masked.fields) : undefined;
+  const valueName = endsWithId && masked.kind === 'fields' ? chooseValueName(key, masked.fields) : undefined;
   if (valueName !== undefined) {
     return { valueName };
   }
   const preview = isShort && !(masked.kind === 'fields' && masked.hasHiddenParts) && valueLine(masked);
   return preview ? { preview } : {};
+}
+
+/** The instances of a service all have the name of their directory, and differ in their addresses. */
+function chooseValueName(key: Uint8Array, fields: JsonValue): string | undefined {
+  const { name, address } = findValueLabels(fields);
+  const isInKey = name !== undefined && Buffer.from(key).includes(name);
+  const chosen = isInKey ? (address ?? name) : (name ?? address);
+  return chosen && textLine(chosen);
 }
 
 function controllerOf(owners: JsonValue | undefined): string | undefined {

@@ -6,7 +6,7 @@ import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import type { JsonObject } from '#core/kubernetes/json';
 import { type MergedFields, mergeChanges } from '#core/kubernetes/mergeChanges';
-import type { MergeObstacle } from '#core/kubernetes/mergeText';
+import type { LineConflicts, MergeObstacle } from '#core/kubernetes/mergeText';
 import { findPlainJson } from '#core/kubernetes/plainJson';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson } from '#core/kubernetes/renderValue';
@@ -27,8 +27,7 @@ export interface ValueEdit {
 export interface MergedDocument extends MergedFields {
   /** The current value with the changes of the user, also in the fields that both have changed. */
   readonly value: Uint8Array;
-  /** The lines of a text that both have changed, counted from 1. Empty if `conflicts` names all of them. */
-  readonly conflictingLines?: readonly number[];
+  readonly lineConflicts?: LineConflicts;
   readonly lifecycle: LifecycleChange | undefined;
   /** True if other clients have changed nothing but the status. */
   readonly isStatusUpdate: boolean;
@@ -79,7 +78,7 @@ async function mergeEntryLines(contents: MergedContents, name: string): Promise<
   const entries = contents.map(({ object }) => dataEntriesOf(object).get(name));
   const [old, own, other] = entries.map(bytes => bytes && findLines(decodeValue(emptyBytes, bytes)));
   const merged = old && own && other && old !== other ? await mergeTextInThread(old, own, other) : undefined;
-  if (!merged || 'reason' in merged || merged.conflicts.length + merged.conflictingLines.length > 0) {
+  if (!merged || 'reason' in merged || merged.conflicts.length > 0 || merged.lineConflicts) {
     return contents;
   }
   return [

@@ -26,23 +26,34 @@ interface PrefixChoice extends vscode.QuickPickItem {
   readonly directory?: Uint8Array | undefined;
 }
 
+/** What the user has typed into the page, before the question had the focus. The question sets `onChange`. */
+export interface TypedAhead {
+  text: string;
+  onChange?: (() => void) | undefined;
+}
+
+interface KindQuestion {
+  /** The prefix that the table has. */
+  readonly current?: Uint8Array;
+  /** A kind with namespaces opens in this one. */
+  readonly namespace?: string | undefined;
+  readonly typedAhead?: TypedAhead;
+}
+
 /** Kubernetes supports 10,000 namespaces. */
 const maxNamespaces = 10_000;
 
 /**
  * Asks for one of the kinds that have objects, or for a prefix. The question appears before the kinds are read, so that
  * nothing that the user types is lost.
- * @param current The prefix that the table has.
- * @param namespace A kind with namespaces opens in this one.
  * @throws any error of the reader; `cancelled`.
  */
 export async function chooseKind(
   source: Source,
-  current?: Uint8Array,
-  namespace?: string,
+  { current, namespace, typedAhead = { text: '' } }: KindQuestion = {},
 ): Promise<Uint8Array | undefined> {
   const title = l10n.t('Table: {0}', shortened(source.configuration.name));
-  const chosen = await askKind(title, signal => listKinds(source, namespace, signal));
+  const chosen = await askKind(title, typedAhead, signal => listKinds(source, namespace, signal));
   if (!chosen || chosen.prefix) {
     return chosen?.prefix;
   }
@@ -57,6 +68,7 @@ export async function chooseKind(
 
 function askKind(
   title: string,
+  typedAhead: TypedAhead,
   readKinds: (signal: AbortSignal) => Promise<readonly PrefixChoice[]>,
 ): Promise<PrefixChoice | undefined> {
   const pick = createQuickPick<PrefixChoice>();
@@ -91,7 +103,16 @@ function askKind(
     }, reject);
   });
   pick.show();
+  let inserted = 0;
+  typedAhead.onChange = () => {
+    pick.value = typedAhead.text + pick.value.slice(inserted);
+    inserted = typedAhead.text.length;
+  };
+  if (typedAhead.text !== '') {
+    typedAhead.onChange();
+  }
   return answer.finally(() => {
+    typedAhead.onChange = undefined;
     reading.abort();
     pick.dispose();
   });

@@ -58,7 +58,9 @@ export class FieldColumns {
 
   insertColumns([key, ...others]: readonly ContentColumn[]): readonly ContentColumn[] {
     const fields = this.paths.map(path => ({ name: columnTitle(path) }));
-    return [key as ContentColumn, ...fields, { name: 'VALUE', isOptional: fields.length > 0 }, ...others];
+    // Beside fields, it is empty in most rows, so it gives way first in a narrow table.
+    const value = { name: 'VALUE', isOptional: fields.length > 0, isWide: fields.length > 0 };
+    return [key as ContentColumn, ...fields, value, ...others];
   }
 
   insertCells(row: RowCells): RowCells {

@@ -11,7 +11,8 @@ const selectorOption = /(?:^|\s)-l\s/;
 /**
  * Reads the filter of a table. A row must match all of its terms:
  * - `web`: a cell contains the text, in any case. Ages do not count, because a row would then match only for a moment.
- *   The value of an application's key counts too, with each field as `path=value`, so `status=0` finds a field.
+ *   The value of an application's key counts too, with each field as `path=value`, so `status=0` finds a field,
+ *   and `status!=1` finds one with any other value.
  * - `web|cart`: either of the texts.
  * - `is:unhealthy`: the row has this state.
  * - `!web`, `!is:unhealthy`: the opposite.
@@ -38,6 +39,13 @@ function parseTerm(term: string, hasLabels: boolean): RowFilter {
   if (byLabels) {
     return byLabels;
   }
+  const [, field, value] = /^([^!=]+)!=(.+)$/.exec(term.toLowerCase()) ?? [];
+  if (field && !hasLabels) {
+    return row => {
+      const values = listFieldValues(row, field);
+      return values.length > 0 && !values.includes(value ?? '');
+    };
+  }
   // The user is about to type the rest.
   if (term === '!' || (hasLabels && term === '-l')) {
     return () => true;
@@ -47,6 +55,15 @@ function parseTerm(term: string, hasLabels: boolean): RowFilter {
     return row => !matches(row);
   }
   return parseWord(term);
+}
+
+/** @param field The end of a path, in lower case. */
+function listFieldValues({ value }: RowCells, field: string): readonly string[] {
+  const lines = value?.searchText.includes(`${field}=`) ? value.searchText.split('\n') : [];
+  return lines.flatMap(line => {
+    const path = line.slice(0, line.indexOf('='));
+    return path === field || path.endsWith(`.${field}`) ? line.slice(path.length + 1) : [];
+  });
 }
 
 /** An object with unknown labels matches no selector, because the user may delete all that match. */

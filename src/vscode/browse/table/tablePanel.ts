@@ -17,7 +17,7 @@ import type { Services } from '../../shared/services';
 import { delimiterOf } from '../../shared/settings';
 import type { KeyTarget, PrefixTarget } from '../../shared/targets/keyTarget';
 import { askColumns } from './askColumns';
-import { chooseKind, chooseNamespace } from './chooseTable';
+import { chooseKind, chooseNamespace, type TypedAhead } from './chooseTable';
 import type { KeyView, KeyViews } from './keyViews';
 import type { LiveTable } from './liveTable';
 import type { ListEntry } from './rowList';
@@ -57,6 +57,7 @@ export class TablePanel extends DisposableOwner {
   private namespace: string | undefined;
   /** True while a question of the page is open, so that a key that is held down does not queue more of them. */
   private isAsking = false;
+  private typedAhead: TypedAhead = { text: '' };
 
   readonly onDidDispose: (listener: () => void) => Disposable;
 
@@ -178,8 +179,14 @@ export class TablePanel extends DisposableOwner {
       deleteSelected: () => void this.ask(() => this.run(commands.deleteKeys, this.selected)),
       chooseKind: () =>
         void this.ask(async () => {
-          this.switchTo(await chooseKind(await this.connect(), this.choice.prefix, this.namespace));
+          this.typedAhead = { text: '' };
+          const { choice, namespace, typedAhead } = this;
+          this.switchTo(await chooseKind(await this.connect(), { current: choice.prefix, namespace, typedAhead }));
         }),
+      typeAhead: character => {
+        this.typedAhead.text += character;
+        this.typedAhead.onChange?.();
+      },
       chooseNamespace: () =>
         void this.ask(async () => {
           const { place } = this;

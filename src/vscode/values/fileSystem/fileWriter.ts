@@ -21,6 +21,7 @@ import { grantWriter } from '#sources/protection/admitChange';
 import { connectedCluster } from '../../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { confirmByTyping } from '../../shared/dialogs/confirmation';
+import { setStatusBarMessage } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { DocumentTarget } from '../../shared/targets/keyUri';
@@ -278,6 +279,10 @@ export class FileWriter extends DisposableOwner {
       if (isFromDocument) {
         void this.services.journal().then(journal => journal.did(target.connectionId, write.sentence));
       }
+      // Controllers write to objects all the time, so only for other values is a merge worth a message.
+      if (isFromDocument && isOtherwise && result.textValue && !rendered.form) {
+        setStatusBarMessage(l10n.t('Saved, and merged with the changes of another client'), mergedMessageTime);
+      }
       if (isFromDocument && result.before) {
         // The save is complete before the user answers.
         void explainUnfinishedDeletion(this.services, { before: result.before, saved: result.keyValue, write });
@@ -313,6 +318,9 @@ class StatsAfterSave {
     return found && found.until > Date.now() ? found.stat : undefined;
   }
 }
+
+/** Milliseconds. */
+const mergedMessageTime = 8000;
 
 /** The number of fields that a message names. */
 const maxNamedFields = 3;

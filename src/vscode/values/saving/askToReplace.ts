@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { MergeObstacle } from '#core/kubernetes/mergeText';
+import { presentItems } from '#core/base/collections';
+import type { LineConflicts, MergeObstacle } from '#core/kubernetes/mergeText';
 import { shortenedKey } from '#report/keyInput';
 import { firstNames, numberText, shortened } from '#report/messageText';
 import { type Connection, type Connections, wasAddressEdited } from '../../shared/connections/connection';
@@ -105,8 +106,8 @@ function sentenceOfChanged(
   if (merged?.lifecycle === 'deleting') {
     return l10n.t("'{0}' is being deleted. Nothing was written.", key);
   }
-  if (merged?.conflictingLines?.length) {
-    return l10n.t("Another client changed the same lines of '{0}' as you. Nothing was written.", key);
+  if (merged?.lineConflicts) {
+    return l10n.t("Another client changed '{0}' in the same place as you. Nothing was written.", key);
   }
   if (obstacle) {
     return l10n.t("Another client changed '{0}', and the two edits cannot be merged. Nothing was written.", key);
@@ -138,12 +139,8 @@ function changesOf({ entry, merged, obstacle, isClusterReplaced, expectedRevisio
   if (obstacle) {
     return [describeObstacle(obstacle), l10n.t('Overwrite discards the other changes. Reload discards yours.')];
   }
-  if (merged?.conflictingLines?.length) {
-    const lines = merged.conflictingLines.map(line => l10n.t('line {line}', { line: String(line) }));
-    return [
-      l10n.t('Changed by both: {0}', namesOf(lines)),
-      l10n.t('Apply My Changes overwrites only the lines that you changed. Reload discards your changes.'),
-    ];
+  if (merged?.lineConflicts) {
+    return describeLineConflicts(merged.conflicts, merged.lineConflicts);
   }
   if (merged) {
     const { conflicts, removed, mine } = merged;
@@ -169,15 +166,30 @@ function changesOf({ entry, merged, obstacle, isClusterReplaced, expectedRevisio
     : [l10n.t('Overwrite discards the other changes. Reload discards yours.')];
 }
 
+function describeLineConflicts(fields: readonly string[], { overlaps, discarded }: LineConflicts): readonly string[] {
+  const nameLines = (isAddition: boolean) =>
+    overlaps
+      .filter(({ kind }) => (kind === 'additions') === isAddition)
+      .map(({ line }) => l10n.t('line {line}', { line: String(line) }));
+  const added = nameLines(true);
+  const replaced = nameLines(false);
+  return presentItems([
+    fields.length > 0 && l10n.t('Changed by both: {0}', namesOf(fields)),
+    added.length > 0 && l10n.t('You both added lines at {0}. Apply My Changes keeps both additions.', namesOf(added)),
+    replaced.length > 0 &&
+      l10n.t(
+        "The changes overlap at {0}. Apply My Changes keeps your version there, and the other client's changes everywhere else.",
+        namesOf(replaced),
+      ),
+    discarded.length > 0 && l10n.t("That also discards the other client's change of {0}.", namesOf(discarded)),
+    l10n.t('Reload discards your changes.'),
+  ]);
+}
+
 function describeObstacle(obstacle: MergeObstacle): string {
-  switch (obstacle.reason) {
-    case 'overlap':
-      return l10n.t('The changes overlap at line {0} of your text.', String(obstacle.line));
-    case 'sameField':
-      return l10n.t('Both edits affect these fields: {0}', namesOf(obstacle.fields));
-    case 'broken':
-      return l10n.t('With the changes of both, the text would no longer be valid in its format.');
-  }
+  return obstacle.reason === 'sameField'
+    ? l10n.t('The edits contradict each other in these fields: {0}', namesOf(obstacle.fields))
+    : l10n.t('With the changes of both, the text would no longer be valid in its format.');
 }
 
 /** Maximum number of fields to name in the dialog. */

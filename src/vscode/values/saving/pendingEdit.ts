@@ -88,9 +88,9 @@ export class PendingEdit {
   }
 
   private async applyFields(stored: StoredValue, merged: MergedDocument): Promise<AppliedEdit> {
-    const { conflicts, conflictingLines = [], lifecycle, value } = merged;
+    const { conflicts, lineConflicts, lifecycle, value } = merged;
     // The number of a line can stand for a different line next time, so an answer about lines is not remembered.
-    const isNewConflict = conflictingLines.length > 0 || conflicts.some(field => !this.overwrittenFields.has(field));
+    const isNewConflict = lineConflicts !== undefined || conflicts.some(field => !this.overwrittenFields.has(field));
     if (lifecycle || (isNewConflict && !this.overwrittenKey)) {
       await this.ask(stored, value, { merged });
       // A name that is shortened or hidden can stand for a different field next time.

@@ -19,7 +19,8 @@ export function findPlainChanges(
   max: number,
 ): FieldChanges | undefined {
   const masked = maskPair(key, before, after);
-  if (!masked) {
+  // A list and an object have no field in common.
+  if (!masked || Array.isArray(masked.before.fields) !== Array.isArray(masked.after.fields)) {
     return undefined;
   }
   const { fields, omitted } = findFieldChanges({

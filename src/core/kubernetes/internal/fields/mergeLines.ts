@@ -3,12 +3,20 @@
 import { diff3MergeRegions, diffIndices, type IUnstableRegion } from 'node-diff3';
 
 export interface MergedLines {
-  /** Has the changes of both, and the lines of `mine` where they overlap. */
+  /** Has the changes of both. Where they overlap, it has the lines of `mine`, or the additions of both. */
   readonly lines: readonly string[];
-  /** The lines of `mine`, counted from 1, that both have replaced in place. */
-  readonly replacedByBoth: readonly number[];
-  /** The first line of `mine` at which the changes overlap in any other way, so that one of them is missing. */
-  readonly overlap?: number | undefined;
+  readonly overlaps: readonly Overlap[];
+}
+
+/** A place that both have changed. */
+export interface Overlap {
+  /** Counted from 1, in `mine`. */
+  readonly line: number;
+  /**
+   * `line`: both have replaced this one line. `block`: their changes of several lines overlap. `additions`: both have
+   * only added lines here, so the result has those of both, but nothing says whether they fit together.
+   */
+  readonly kind: 'line' | 'block' | 'additions';
 }
 
 /** Lines of the base from `start` up to `end`, and what one side has in their place. */
@@ -21,36 +29,36 @@ interface Hunk {
 /** Applies the changes from `before` to `mine` to `theirs`. Each line includes its line ending. */
 export function mergeLines(before: string[], mine: string[], theirs: string[]): MergedLines {
   const forward = mergeRegions(before, mine, theirs);
-  if (isClean(forward)) {
+  if (forward.overlaps.length === 0) {
     return forward;
   }
   // Among equal lines, a change fits in several places. From the end of the text, it can get one without an overlap.
   const backward = mergeRegions(before.toReversed(), mine.toReversed(), theirs.toReversed());
-  return isClean(backward) ? { ...backward, lines: backward.lines.toReversed() } : forward;
-}
-
-function isClean({ replacedByBoth, overlap }: MergedLines): boolean {
-  return replacedByBoth.length === 0 && overlap === undefined;
+  return backward.overlaps.length === 0 ? { ...backward, lines: backward.lines.toReversed() } : forward;
 }
 
 function mergeRegions(before: string[], mine: string[], theirs: string[]): MergedLines {
   const parts: (readonly string[])[] = [];
-  const replacedByBoth: number[] = [];
-  let overlap: number | undefined;
+  const overlaps: Overlap[] = [];
   for (const region of diff3MergeRegions(mine, before, theirs)) {
     if (region.stable) {
       parts.push(region.bufferContent);
     } else if (region.aContent.join('') === region.bContent.join('')) {
       parts.push(region.aContent);
     } else if (region.aLength === region.oLength && region.bLength === region.oLength && isInPlace(region)) {
-      parts.push(mergeInPlace(region, replacedByBoth));
+      parts.push(mergeInPlace(region, overlaps));
+    } else if (region.oLength === 0) {
+      overlaps.push({ line: region.aStart + 1, kind: 'additions' });
+      parts.push(region.bContent, region.aContent);
     } else {
       const merged = mergeNeighbors(region);
-      overlap ??= merged ? undefined : region.aStart + 1;
+      if (!merged) {
+        overlaps.push({ line: region.aStart + 1, kind: 'block' });
+      }
       parts.push(merged ?? region.aContent);
     }
   }
-  return { lines: parts.flat(), replacedByBoth, overlap };
+  return { lines: parts.flat(), overlaps };
 }
 
 /** Returns true if both sides have only replaced lines, so that lines with the same index correspond. */
@@ -58,12 +66,12 @@ function isInPlace({ aContent, oContent, bContent }: IUnstableRegion<string>): b
   return [aContent, bContent].every(side => listHunks(oContent, side).every(keepsLength));
 }
 
-function mergeInPlace(region: IUnstableRegion<string>, replacedByBoth: number[]): readonly string[] {
+function mergeInPlace(region: IUnstableRegion<string>, overlaps: Overlap[]): readonly string[] {
   return region.aContent.map((own, index) => {
     const old = region.oContent[index];
     const other = region.bContent[index] as string;
     if (own !== old && other !== old && own !== other) {
-      replacedByBoth.push(region.aStart + index + 1);
+      overlaps.push({ line: region.aStart + index + 1, kind: 'line' });
     }
     return own === old ? other : own;
   });

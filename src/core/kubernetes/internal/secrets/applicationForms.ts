@@ -52,6 +52,6 @@ export function isSecretByContext(parent: string, object: JsonObject, name: stri
 /** Returns true for a field that only describes how a section such as `auth` or `jwt` works. */
 export function isSettingOfSection(name: string, field: JsonValue | undefined): boolean {
   const settings =
-    /^(?:type|provider|issuer|audience|realm|scope|algorithm|method|mode|ttl|timeout|(?:min|max)_?length)$/i;
+    /^(?:type|provider|issuer|audience|realm|scope|algorithm|method|mode|ttl|timeout|[a-z_]{0,20}expir[a-z_]{1,12}|(?:min|max)_?length)$/i;
   return typeof field !== 'object' && settings.test(name);
 }

@@ -12,7 +12,7 @@ type Fields = ReadonlyMap<string, string>;
 /** Returns the text of a merge that needs no question. */
 function mergeSilently(before: string, mine: string, theirs: string): string | undefined {
   const merged = mergeText(before, mine, theirs);
-  return 'text' in merged && merged.conflicts.length + merged.conflictingLines.length === 0 ? merged.text : undefined;
+  return 'text' in merged && merged.conflicts.length === 0 && !merged.lineConflicts ? merged.text : undefined;
 }
 
 function listChanged(before: Fields, after: Fields): readonly string[] {
@@ -102,7 +102,6 @@ describe('the merge of a text', () => {
     assert.deepEqual(mergeText(file(1, 'info'), file(2, 'info'), file(3, 'debug')), {
       text: file(2, 'debug'),
       conflicts: ['pool.max'],
-      conflictingLines: [],
     });
   });
 
@@ -110,7 +109,7 @@ describe('the merge of a text', () => {
     assert.deepEqual(mergeText('listen 80;\nroot /a;\n', 'listen 80;\nroot /b;\n', 'listen 81;\nroot /c;\n'), {
       text: 'listen 81;\nroot /b;\n',
       conflicts: [],
-      conflictingLines: [2],
+      lineConflicts: { overlaps: [{ line: 2, kind: 'line' }], discarded: [] },
     });
   });
 
@@ -136,6 +135,23 @@ describe('the merge of a text', () => {
   it('does not give the line of a removed element to the element before it', () => {
     const first = 'servers:\n  - host: a\n';
     const merged = mergeText(`${first}  - host: b\n`, `${first}  - host: b\n    weight: 5\n`, first);
-    assert.deepEqual(merged, { reason: 'overlap', line: 3 });
+    assert.deepEqual('text' in merged && merged.lineConflicts?.overlaps, [{ line: 3, kind: 'block' }]);
+  });
+
+  it('offers both additions if both have appended a line', () => {
+    assert.deepEqual(mergeText('a=1\nb=2', 'a=1\nb=2\nm=1', 'a=9\nb=2\nt=1'), {
+      text: 'a=9\nb=2\nt=1\nm=1',
+      conflicts: [],
+      lineConflicts: { overlaps: [{ line: 3, kind: 'additions' }], discarded: [] },
+    });
+  });
+
+  it('names the fields of the other client that the lines of the user would discard', () => {
+    const file = (max: number, min: number) => `pool: {max: ${max}, min: ${min}}\nlevel: info\n`;
+    assert.deepEqual(mergeText(file(50, 5), file(80, 5), file(60, 6)), {
+      text: file(80, 5),
+      conflicts: ['pool.max'],
+      lineConflicts: { overlaps: [{ line: 1, kind: 'line' }], discarded: ['pool.min'] },
+    });
   });
 });
