@@ -75,6 +75,23 @@ const inYaml: readonly ((secret: string) => string)[] = [
 const doubtful: readonly ((secret: string) => string)[] = [
   secret => `a: 1\nb: !secret ${secret}\n`,
   secret => `a: 1\nb: &db_password ${secret}\n`,
+  secret => `a: 1\ndb: {user: a, password: ab,${secret}}\n`,
+  secret => `db: {password: ab,${secret}}\n`,
+  secret => `a: 1\nenv: [A=1, DB_PASSWORD=ab,${secret}]\n`,
+  secret => `a: 1\npassword: {${secret}}\n`,
+  secret => `headers: [[Authorization, ${secret}]]\n`,
+  secret => `a: 1\nurl: postgres://u:ab #${secret}@h/x\n`,
+  secret => `A=1\nSECRET_KEY=abcdEFGH\n${secret}Q=\nB=1\n`,
+  secret => `a=1\nDB_PASSWORD="ab\\"\nz=${secret}"\n`,
+  secret => `a=1\npassword=ab\\ \n  z=${secret}\n`,
+  secret => `a=1\npasswords=[\nu=${secret}\nb=]\n`,
+  secret => `password = '''\nz = ${secret}\nq = a'''\nx = bare\n`,
+  ...[
+    (secret: string) => `args: [--password, ${secret}]\n`,
+    (secret: string) => `{"headers":[["Authorization","${secret}"]]}`,
+  ].map(
+    entry => (secret: string) => JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', data: { file: entry(secret) } }),
+  ),
   secret => `a: 1\npassword: !${secret}\n`,
   secret => `a: 1\npassword: &${secret}\n`,
   secret => `args: [--password, ${secret}]\n`,

@@ -4,7 +4,14 @@ import { credentialsIn } from './credentials';
 import type { FieldChange } from './fieldChange';
 import { identityOf, matchElements } from './internal/encode/matchElements';
 import type { MatchingBudget } from './internal/lineChanges';
-import { changedLines, classifyChange, hasLines, newMatchingBudget } from './internal/lineChanges';
+import {
+  changedLines,
+  classifyChange,
+  hasLines,
+  mayContainSecret,
+  mayHaveFields,
+  newMatchingBudget,
+} from './internal/lineChanges';
 import { isSecretField, secretElements, wordsBefore } from './internal/secrets/secretFields';
 import type { JsonObject, JsonValue } from './json';
 import { childOf, equalJson, isJsonList, isJsonObject } from './json';
@@ -232,8 +239,8 @@ function report(walk: Walk, path: Path, before: JsonValue | undefined, after: Js
   for (const credential of texts.flatMap(text => credentialsIn(text.slice(0, maxSearched)))) {
     walk.hidden.add(credential);
   }
-  if (typeof before === 'string' && typeof after === 'string' && (hasLines(before) || hasLines(after)) && !isHidden()) {
-    compareTexts(walk, path, before, after);
+  const areTexts = typeof before === 'string' && typeof after === 'string';
+  if (areTexts && [before, after].some(mayHaveFields) && !isHidden() && compareTexts(walk, path, before, after)) {
     return;
   }
   collect(walk, path, () => {
@@ -255,19 +262,24 @@ function report(walk: Walk, path: Path, before: JsonValue | undefined, after: Js
   });
 }
 
-function compareTexts(walk: Walk, path: Path, before: string, after: string): void {
+/** Returns false for two single lines that can be shown as they are. */
+function compareTexts(walk: Walk, path: Path, before: string, after: string): boolean {
   const inner = walk.compareTexts?.(before, after);
   if (!inner?.fields.length) {
+    if (![before, after].some(text => hasLines(text) || mayContainSecret(text))) {
+      return false;
+    }
     for (const describe of changedLines(before, after, walk.budget)) {
       collect(walk, path, describe, true);
     }
-    return;
+    return true;
   }
   for (const field of inner.fields) {
     const separator = /^[^[]/.test(field.path) ? '.' : '';
     collect(walk, path, () => ({ ...field, path: shownPathText(path) + separator + field.path }), true);
   }
   walk.omitted += inner.omitted;
+  return true;
 }
 
 /** A password that is hidden in `spec` can also be in an annotation, a message or a name. */

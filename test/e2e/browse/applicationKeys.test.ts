@@ -75,11 +75,11 @@ describe("an application's keys", () => {
     const { page } = workbench();
     await header('uri').waitFor();
     await panel().getByRole('button', { name: 'Columns' }).click();
-    for (const name of ['methods', 'priority']) {
+    for (const name of ['upstream.nodes', 'priority']) {
       await quickInput(page).getByText(name, { exact: true }).click();
     }
     await quickInput(page).getByRole('button', { name: 'OK' }).click();
-    await header('methods').waitFor({ state: 'detached' });
+    await header('upstream.nodes').waitFor({ state: 'detached' });
     await header('priority').getByRole('button').click();
     await eventually('the order', async () =>
       assert.match((await row('/api/').last().textContent()) ?? '', /cart-list/),
@@ -88,7 +88,7 @@ describe("an application's keys", () => {
     await runCommand(page, 'etcd: Open as Table');
     await enterText(page, '/gateway/routes/');
     await header('priority').and(panel().locator('[aria-sort="ascending"]')).waitFor();
-    assert.equal(await header('methods').count(), 0);
+    assert.equal(await header('upstream.nodes').count(), 0);
     await closeAllEditors(page);
   });
 

@@ -260,7 +260,7 @@ describe('a live table', function () {
     await open('/one/gateway/routes/');
     await eventually('the rows', () => assert.equal(shownRows().length, 40));
     const titles = table.columns.filter(({ length }) => length > 0).map(({ name }) => name);
-    assert.deepEqual(titles, ['KEY', 'name', 'uri', 'methods', 'status']);
+    assert.deepEqual(titles, ['KEY', 'name', 'uri', 'upstream.nodes', 'status']);
     const { stdout } = await runCommandLine([
       'list',
       '/one/gateway/routes/',

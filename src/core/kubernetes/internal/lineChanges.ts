@@ -30,6 +30,11 @@ export function hasLines(text: string): boolean {
   return text.slice(0, -1).includes('\n');
 }
 
+/** Returns true for a string that can be a file: one of several lines, or JSON or YAML in brackets on one line. */
+export function mayHaveFields(text: string): boolean {
+  return hasLines(text) || /^(?:\{"|[\w.-]{1,100}: [[{])/.test(text);
+}
+
 /**
  * Returns the lines that differ between two texts, each as a function that describes it. If a text names a secret,
  * their content is omitted.

@@ -35,6 +35,9 @@ export function parseProperties(text: string): ParsedText {
     if (comment) {
       comments.push({ start, end });
     } else if (name) {
+      if (mayBeContinuation(name, source)) {
+        throw new NoFieldsError();
+      }
       getOrCreate(entries, name, () => []).push({ start, end, value: readValue(source.trimEnd()) });
     }
   }
@@ -45,13 +48,21 @@ export function parseProperties(text: string): ParsedText {
   return { tree: nestEntries(entries), comments, labels: [] };
 }
 
+/**
+ * Returns true if a line can be the end of a value in base64, or if its author probably meant its value to continue on
+ * the next lines. Those would then be read as entries, and a part of a secret would count as a name.
+ */
+function mayBeContinuation(name: string, source: string): boolean {
+  const isPadded = source === '' && name.length % 4 === 3 && /^(?=.*[A-Z])(?=.*[a-z\d])[A-Za-z\d]+$/.test(name);
+  const [opening = ''] = /^(?:"""|'''|["'`[{])/.exec(source) ?? [];
+  const closing = { '[': ']', '{': '}' }[opening] ?? opening;
+  const isOpen = !source.replaceAll('\\"', '').includes(closing, opening.length);
+  return isPadded || isOpen || source.startsWith('=') || /\\[ \t]+$/.test(source);
+}
+
 function readValue(source: string): Scalar['value'] {
   const [first = ''] = source;
   const isQuoted = first === '"' || first === "'" || first === '`';
-  // The line is the end of a block in base64, or a shell would read the next lines as a part of this value.
-  if (first === '=' || (isQuoted && !source.includes(first, 1))) {
-    throw new NoFieldsError();
-  }
   if (isQuoted && source.indexOf(first, 1) === source.length - 1) {
     return source.slice(1, -1);
   }

@@ -48,8 +48,6 @@ function parseDocuments(text: string, maxTokens: number, comments: TextSpan[]): 
   }
 }
 
-const noValue: Scalar = { start: 0, end: 0, value: null };
-
 class TreeBuilder {
   readonly labels: Label[] = [];
   private readonly targets = new Map<Alias, Node>();
@@ -62,6 +60,9 @@ class TreeBuilder {
     // A warning about anything but a tag means that the parser has ignored a part of the text.
     if (document.errors.length > 0 || document.warnings.some(({ code }) => code !== 'TAG_RESOLVE_FAILED')) {
       throw new NoFieldsError();
+    }
+    if (document.contents === null) {
+      return undefined;
     }
     this.findAnchors(document);
     const tree = this.readNode(document.contents, 0);
@@ -112,9 +113,6 @@ class TreeBuilder {
     if (isSeq(node)) {
       return node.items.map(item => this.readNode(item, depth + 1));
     }
-    if (node === null) {
-      return noValue;
-    }
     if (!isScalar(node)) {
       throw new NoFieldsError();
     }
@@ -131,6 +129,10 @@ class TreeBuilder {
       const name = isScalar(key) ? key.source : undefined;
       // Parsers refuse a name that occurs twice, or ignore one of its values.
       if (name === undefined || own.has(name)) {
+        throw new NoFieldsError();
+      }
+      // A name without a colon is more likely a placeholder, or the rest of a value with a comma: `{password: a,b}`.
+      if (value === null) {
         throw new NoFieldsError();
       }
       own.set(name, this.readNode(value, depth + 1));

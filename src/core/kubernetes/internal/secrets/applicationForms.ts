@@ -20,11 +20,14 @@ const secretForms: readonly RegExp[] = [
 /** A name, and then a quoted value: `X-Api-Key "x"` of nginx, `$token != "x"`, `auth("x")` and `('DB_PASS', 'x')`. */
 const nameBeforeQuote = /(?<![\w-])([\w-]{2,80})(?:["'`] ?,| ?\(| ?[!=]?[=~]| ) {0,8}["'`][^\s"'`]/g;
 
+/** A list on one line, with a name before a value: `[Authorization, x]` and `[run, --password, x]`. */
+const nameInList = /(?:\[ ?["']?|[\s,]["']?--)([\w-]{2,80})["']?, ?[^\s\]]/g;
+
 /** Returns true if a string of an application contains a secret. */
 export function hasApplicationSecret(text: string): boolean {
   return (
     secretForms.some(form => form.test(text)) ||
-    [...findMatches(text, nameBeforeQuote)].some(([, name = '']) => isSecretName(name))
+    [nameBeforeQuote, nameInList].some(form => [...findMatches(text, form)].some(([, name = '']) => isSecretName(name)))
   );
 }
 

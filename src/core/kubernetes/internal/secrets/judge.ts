@@ -16,7 +16,7 @@ import { hiddenMark, lastApplied } from '../../shownValue';
 import { unpackValue } from '../../unpackValue';
 import { isIdentifier } from '../../valueNames';
 import { type ConfigurationFile, maxReadAtOnce, readConfigurationFile } from '../fields/configurationFile';
-import { hasLines } from '../lineChanges';
+import { mayHaveFields } from '../lineChanges';
 import { endsWithSecret, hasApplicationSecret, isSecretByContext, isSettingOfSection } from './applicationForms';
 import { maskFile } from './maskFile';
 import { isSecretField, secretElements, wordsBefore } from './secretFields';
@@ -196,7 +196,7 @@ export class Judge {
     if (this.budget < 0 || definesSecret(text)) {
       return undefined;
     }
-    const file = hasLines(text) && !messageField.test(place.name) ? this.readFile(text) : undefined;
+    const file = mayHaveFields(text) && !messageField.test(place.name) ? this.readFile(text) : undefined;
     return file ? this.file(file, place) : this.freeText(text, place);
   }
 

@@ -55,6 +55,9 @@ export function maskFile(file: ConfigurationFile, concealed: JsonValue, judge: F
   for (const scalar of [...inLines, ...findScalarsNamedByComments(file, ordered, blocks, lines)]) {
     hidden.set(scalar, judge.hide(String(scalar.value)));
   }
+  if ([...hidden.keys()].some(scalar => mayContinue(file, scalar))) {
+    return undefined;
+  }
   const replacements = new Map<TextSpan, string>();
   for (const [scalar, shown] of hidden) {
     replacements.set(scalar, writeScalar(file, scalar, shown));
@@ -90,6 +93,11 @@ function hasSecretLabel({ labels, text }: ConfigurationFile): boolean {
     labels.some(({ name }) => isSecretName(name) || holdsCredential(name)) ||
     (labels.some(mayBePassword) && namesSecret(text))
   );
+}
+
+/** Within brackets, YAML ends a password without quotes at its first comma, and reads the rest as the next element. */
+function mayContinue({ format, text }: ConfigurationFile, { start, end }: Scalar): boolean {
+  return format === 'yaml' && !/["']/.test(text.charAt(start)) && /^,\S/.test(text.slice(end, end + 2));
 }
 
 function isMaskable({ value }: Scalar): boolean {
@@ -177,6 +185,7 @@ function findSecretComments(
       (formerEntry.test(text) && block.comments.some(isAmongHidden)) ||
       namesSecret(text) ||
       namesSecret(lines.read(lineBefore)) ||
+      (isTrailing && /:\/\/\S+ #\S*@/.test(lines.read(lineBefore))) ||
       secrets.some(secret => text.includes(secret)) ||
       hideCredentials(text, { keepsOpaque: true }) !== text ||
       judge.hasSecret(text)
