@@ -1,6 +1,7 @@
 /** Merges two edits of a text by its lines, and checks the result by its fields. */
 
 import { findBrokenText } from './findBrokenText';
+import { checkBlocks } from './internal/fields/blockLines';
 import { readConfigurationFile } from './internal/fields/configurationFile';
 import { mergeLines, type Overlap } from './internal/fields/mergeLines';
 import { childOf, equalJson, isJsonObject, type JsonValue, objectAt } from './json';
@@ -9,7 +10,9 @@ import { shownPathText } from './shownValue';
 /** Why two edits of a text have no common result. */
 export type MergeObstacle =
   /** Both have set or removed these fields on different lines, or one has moved a field that the other has set. */
-  { readonly reason: 'sameField'; readonly fields: readonly string[] } | { readonly reason: 'broken' };
+  | { readonly reason: 'sameField'; readonly fields: readonly string[] }
+  /** `block`: one has moved, renamed or replaced a block in which the other has changed a line. */
+  | { readonly reason: 'broken' | 'block' };
 
 /** The places of a text that both have changed, if the names of fields do not say enough about them. */
 export interface LineConflicts {
@@ -28,7 +31,7 @@ export interface MergedText {
 
 /**
  * Applies the changes from `before` to `mine` to `theirs`. In YAML, TOML and properties, it also checks that the result
- * is still valid, and that each field has the value that its editor gave it. Takes long for long texts.
+ * is still valid, and that each field has the value that its editor gave it. In any text, each changed line must stay in its block. Takes long for long texts.
  */
 export function mergeText(before: string, mine: string, theirs: string): MergedText | MergeObstacle {
   const { text, overlaps } = mergeWithLastLine(before, mine, theirs);
@@ -41,13 +44,17 @@ export function mergeText(before: string, mine: string, theirs: string): MergedT
   }
   const { conflicts, lostOfMine, lostOfTheirs: discarded } = check;
   const isUnreadable = own !== undefined && other !== undefined && merged === undefined;
-  if (isUnreadable || (text !== mine && findBrokenText(theirs, text))) {
+  if (isUnreadable || [mine, theirs].every(side => findBrokenText(side, text))) {
     // A field that both have added is there twice.
     return conflicts.length > 0 ? { reason: 'sameField', fields: conflicts } : { reason: 'broken' };
   }
   const replacesTheirs = overlaps.some(({ kind }) => kind !== 'additions');
   if (lostOfMine.length > 0 || (conflicts.length + discarded.length > 0 && !replacesTheirs)) {
     return { reason: 'sameField', fields: [...new Set([...conflicts, ...lostOfMine, ...discarded])] };
+  }
+  const { keepsMine, keepsTheirs } = checkBlocks([before, mine, theirs, text]);
+  if (!keepsMine || (!keepsTheirs && !replacesTheirs)) {
+    return { reason: 'block' };
   }
   const isExplained =
     discarded.length === 0 && overlaps.length <= conflicts.length && overlaps.every(({ kind }) => kind === 'line');

@@ -261,6 +261,20 @@ export class ConnectionTree implements Disposable {
     }
   }
 
+  /** Marks the levels within favorites as stale that can have a key of a range. Returns their directories. */
+  invalidateFavorites(range: KeyRange): readonly ParentNode[] {
+    const levels = [...this.levels.values()].filter(
+      ({ parent }) =>
+        parent.kind === 'prefix' &&
+        parent.within !== undefined &&
+        (startsWithBytes(range.key, parent.prefix) || isInRange(parent.prefix, range)),
+    );
+    for (const level of levels) {
+      level.isStale = true;
+    }
+    return levels.map(({ parent }) => parent);
+  }
+
   /** Updates the counts of directories, all at the same revision. Returns the directories whose counts changed. */
   async recount(nodes: readonly PrefixNode[]): Promise<PrefixNode[]> {
     const asked = nodes.slice(-maxRangesTogether);

@@ -289,6 +289,9 @@ export class KeyspaceModel implements Disposable {
     const tree = this.loadedTree(change.connectionId);
     if (tree) {
       await this.follower.follow(tree, change);
+      for (const directory of tree.invalidateFavorites(change)) {
+        this.show(directory);
+      }
       if (tree.layout?.changesGroups(change)) {
         tree.invalidateLevel(tree.root);
         this.show(tree.root);

@@ -58,9 +58,10 @@ export async function mergeDocument(
 ): Promise<MergedDocument | MergeObstacle | undefined> {
   const decode = (value: Uint8Array) => decodeValue(key, layers ? unpackValue(value).content : value);
   const contents: MergedContents = [decode(base), decode(edited), decode(plaintext)];
-  const objects = entry ? await mergeEntryLines(contents, entry.name) : contents;
+  const mergeFields = (objects: MergedContents) => mergeObjects(key, objects, definition, etcdPrefixes);
   const merged =
-    (await mergeObjects(key, objects, definition, etcdPrefixes)) ??
+    (entry && (await mergeEntryLines(contents, entry.name, mergeFields))) ??
+    (await mergeFields(contents)) ??
     (await mergePlainJson(contents, isRecreated)) ??
     (await mergePlainText(key, contents, isRecreated, etcdPrefixes));
   if (!merged || 'reason' in merged || !layers) {
@@ -69,23 +70,28 @@ export async function mergeDocument(
   return { ...merged, value: await packValue(merged.value, layers, plaintext) };
 }
 
-/**
- * Merges a file that both have changed within a ConfigMap or a Secret. Returns the objects as if the edit had begun with
- * the current file, or unchanged if the lines conflict.
- */
-async function mergeEntryLines(contents: MergedContents, name: string): Promise<MergedContents> {
+/** Merges a file that both have changed within a ConfigMap or a Secret. Returns undefined if the entry is no such file. */
+async function mergeEntryLines(
+  contents: MergedContents,
+  name: string,
+  mergeFields: (objects: MergedContents) => Promise<MergedDocument | undefined>,
+): Promise<MergedDocument | MergeObstacle | undefined> {
   const [before, mine, theirs] = contents;
   const entries = contents.map(({ object }) => dataEntriesOf(object).get(name));
   const [old, own, other] = entries.map(bytes => bytes && findLines(decodeValue(emptyBytes, bytes)));
-  const merged = old && own && other && old !== other ? await mergeTextInThread(old, own, other) : undefined;
-  if (!merged || 'reason' in merged || merged.conflicts.length > 0 || merged.lineConflicts) {
-    return contents;
+  const lines =
+    hasSeveralLines(old) && own && other && old !== other ? await mergeTextInThread(old, own, other) : undefined;
+  if (!lines || 'reason' in lines) {
+    return lines;
   }
-  return [
-    { ...before, object: withDataEntry(before.object, name, entries[2] as Uint8Array) },
-    { ...mine, object: withDataEntry(mine.object, name, bytesFromText(merged.text)) },
+  const { text, ...conflicts } = lines;
+  // For the other fields, it is as if the edit had begun with the current file.
+  const merged = await mergeFields([
+    { ...before, object: withDataEntry(before.object, name, bytesFromText(other ?? '')) },
+    { ...mine, object: withDataEntry(mine.object, name, bytesFromText(text)) },
     theirs,
-  ];
+  ]);
+  return merged && { ...merged, ...conflicts };
 }
 
 async function mergeObjects(
@@ -140,8 +146,8 @@ async function mergePlainText(
     chooseEditMode(key, decoded, etcdPrefixes) === 'text' ? findLines(decoded) : undefined,
   );
   const [before, mine, theirs] = texts;
-  // Two edits of a single line always conflict, and a key that was created again has a different text, not an edited one.
-  if (!before?.trimEnd().includes('\n') || !mine || !theirs || isRecreated) {
+  // A key that was created again has a different text, not an edited one.
+  if (!hasSeveralLines(before) || !mine || !theirs || isRecreated) {
     return undefined;
   }
   const merged = await mergeTextInThread(before, mine, theirs);
@@ -162,4 +168,9 @@ async function mergePlainText(
 /** Returns the text of a value that is merged by lines. Valid lines of JSON can add up to invalid JSON. */
 function findLines({ format, text }: DecodedValue): string | undefined {
   return format === 'text' || format === 'yaml' ? text : undefined;
+}
+
+/** Two edits of a single line always conflict. */
+function hasSeveralLines(text: string | undefined): text is string {
+  return text?.trimEnd().includes('\n') === true;
 }

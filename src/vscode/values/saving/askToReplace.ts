@@ -154,7 +154,7 @@ function changesOf({ entry, merged, obstacle, isClusterReplaced, expectedRevisio
             namesOf(removed),
           )
         : l10n.t(
-            'Apply My Changes overwrites only the fields that you changed; a list that is named here counts as one. Reload discards your changes.',
+            'Apply My Changes overwrites only the fields that you changed; a list or a file that is named here counts as one. Reload discards your changes.',
           ),
     ];
   }
@@ -187,9 +187,14 @@ function describeLineConflicts(fields: readonly string[], { overlaps, discarded 
 }
 
 function describeObstacle(obstacle: MergeObstacle): string {
-  return obstacle.reason === 'sameField'
-    ? l10n.t('The edits contradict each other in these fields: {0}', namesOf(obstacle.fields))
-    : l10n.t('With the changes of both, the text would no longer be valid in its format.');
+  switch (obstacle.reason) {
+    case 'sameField':
+      return l10n.t('The edits contradict each other in these fields: {0}', namesOf(obstacle.fields));
+    case 'block':
+      return l10n.t('One edit moves, renames or replaces a block in which the other edit changes a line.');
+    case 'broken':
+      return l10n.t('With the changes of both, the text would no longer be valid in its format.');
+  }
 }
 
 /** Maximum number of fields to name in the dialog. */

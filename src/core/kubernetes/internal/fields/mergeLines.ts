@@ -28,13 +28,21 @@ interface Hunk {
 
 /** Applies the changes from `before` to `mine` to `theirs`. Each line includes its line ending. */
 export function mergeLines(before: string[], mine: string[], theirs: string[]): MergedLines {
-  const forward = mergeRegions(before, mine, theirs);
-  if (forward.overlaps.length === 0) {
-    return forward;
-  }
-  // Among equal lines, a change fits in several places. From the end of the text, it can get one without an overlap.
-  const backward = mergeRegions(before.toReversed(), mine.toReversed(), theirs.toReversed());
-  return backward.overlaps.length === 0 ? { ...backward, lines: backward.lines.toReversed() } : forward;
+  const merged = mergeRegions(before, mine, theirs);
+  const lines = merged.overlaps.length > 0 ? mergeInOtherPlaces(before, mine, theirs) : undefined;
+  return lines ? { lines, overlaps: [] } : merged;
+}
+
+/**
+ * Among equal lines, a change fits in several places: a new section can be before or after an empty line. A comparison
+ * from the end of the text finds the other place, where it may not overlap.
+ */
+function mergeInOtherPlaces(before: string[], mine: string[], theirs: string[]): readonly string[] | undefined {
+  const listBoth = (side: string[]) => [listHunks(before, side), listHunksFromEnd(before, side)];
+  const ofTheirs = listBoth(theirs);
+  return listBoth(mine)
+    .flatMap(own => ofTheirs.map(other => applyHunks(before, own, other)))
+    .find(lines => lines !== undefined);
 }
 
 function mergeRegions(before: string[], mine: string[], theirs: string[]): MergedLines {
@@ -51,7 +59,8 @@ function mergeRegions(before: string[], mine: string[], theirs: string[]): Merge
       overlaps.push({ line: region.aStart + 1, kind: 'additions' });
       parts.push(region.bContent, region.aContent);
     } else {
-      const merged = mergeNeighbors(region);
+      const { aContent, oContent, bContent } = region;
+      const merged = applyHunks(oContent, listHunks(oContent, aContent), listHunks(oContent, bContent));
       if (!merged) {
         overlaps.push({ line: region.aStart + 1, kind: 'block' });
       }
@@ -78,13 +87,17 @@ function mergeInPlace(region: IUnstableRegion<string>, overlaps: Overlap[]): rea
 }
 
 /**
- * Git also refuses changes that only touch each other. They are merged here if one of them replaces lines in place.
- * Otherwise, a line that one side has added to a block could end up in the block before it, which the other has kept.
+ * Returns the lines with the changes of both sides; undefined if those overlap. Git also refuses changes that only touch
+ * each other. They are merged here if one of them replaces lines in place. Otherwise, a line that one side has added to
+ * a block could end up in the block before it, if the other side has removed the first block.
  */
-function mergeNeighbors({ aContent, oContent, bContent }: IUnstableRegion<string>): readonly string[] | undefined {
-  const hunks = [...listHunks(oContent, aContent), ...listHunks(oContent, bContent)].sort(
-    (one, other) => one.start - other.start || one.end - other.end,
-  );
+function applyHunks(
+  before: readonly string[],
+  own: readonly Hunk[],
+  other: readonly Hunk[],
+): readonly string[] | undefined {
+  const distinct = new Map([...own, ...other].map(hunk => [`${hunk.start} ${hunk.end} ${hunk.lines.join('')}`, hunk]));
+  const hunks = [...distinct.values()].sort((one, next) => one.start - next.start || one.end - next.end);
   const parts: (readonly string[])[] = [];
   let previous: Hunk | undefined;
   for (const hunk of hunks) {
@@ -92,10 +105,10 @@ function mergeNeighbors({ aContent, oContent, bContent }: IUnstableRegion<string
     if (hunk.start < copied || (previous && hunk.start === copied && !keepsLength(previous) && !keepsLength(hunk))) {
       return undefined;
     }
-    parts.push(oContent.slice(copied, hunk.start), hunk.lines);
+    parts.push(before.slice(copied, hunk.start), hunk.lines);
     previous = hunk;
   }
-  return [...parts.flat(), ...oContent.slice(previous?.end)];
+  return [...parts.flat(), ...before.slice(previous?.end)];
 }
 
 function listHunks(before: string[], after: string[]): readonly Hunk[] {
@@ -103,6 +116,14 @@ function listHunks(before: string[], after: string[]): readonly Hunk[] {
     start,
     end: start + length,
     lines,
+  }));
+}
+
+function listHunksFromEnd(before: string[], after: string[]): readonly Hunk[] {
+  return listHunks(before.toReversed(), after.toReversed()).map(({ start, end, lines }) => ({
+    start: before.length - end,
+    end: before.length - start,
+    lines: lines.toReversed(),
   }));
 }
 

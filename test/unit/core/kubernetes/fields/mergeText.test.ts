@@ -138,6 +138,35 @@ describe('the merge of a text', () => {
     assert.deepEqual('text' in merged && merged.lineConflicts?.overlaps, [{ line: 3, kind: 'block' }]);
   });
 
+  const blockFormats: Readonly<Record<string, (name: string, access: string, size: number) => string>> = {
+    nginx: (name, access, size) =>
+      `location /${name} {\n  gzip on;\n  size ${size};\n  log off;\n  ${access} all;\n  cache on;\n}\n`,
+    'a list of YAML': (name, access, size) =>
+      `- job: ${name}\n  gzip: on\n  size: ${size}\n  log: off\n  access: ${access}\n  cache: on\n`,
+    'tables of TOML': (name, access, size) =>
+      `[[input]]\ngzip = 1\nname = "${name}"\nsize = ${size}\nlog = 0\naccess = "${access}"\ncache = 1\n`,
+  };
+
+  for (const [format, writeBlock] of Object.entries(blockFormats)) {
+    it(`never moves an edit into a different block of ${format}`, () => {
+      const write = (names: readonly string[], denied = '', larger = '') =>
+        names.map(name => writeBlock(name, name === denied ? 'deny' : 'allow', name === larger ? 2 : 1)).join('');
+      const names = ['a', 'b', 'c'];
+      for (const others of ['bac', 'cba', 'bca', 'bcd', 'adc', 'dabc', 'abcd', 'ac', 'abc'].map(each => [...each])) {
+        for (const denied of names) {
+          const edits = [write(names, denied), write(others, '', 'c')] as const;
+          for (const merged of [
+            mergeSilently(write(names), ...edits),
+            mergeSilently(write(names), edits[1], edits[0]),
+          ]) {
+            const isRight = merged === write(others, denied, 'c') && others.includes(denied);
+            assert.ok(isRight || (merged === undefined && others.join('') !== 'abc'), `${others} ${denied}: ${merged}`);
+          }
+        }
+      }
+    });
+  }
+
   it('offers both additions if both have appended a line', () => {
     assert.deepEqual(mergeText('a=1\nb=2', 'a=1\nb=2\nm=1', 'a=9\nb=2\nt=1'), {
       text: 'a=9\nb=2\nt=1\nm=1',
