@@ -5,8 +5,8 @@ const textColumns = ['NAME', 'KEY', 'OBJECT', 'MESSAGE'];
 const stateColumns = ['VALUE', 'STATUS', 'ENCRYPTION', 'TTL', 'LOCK'];
 const contextColumns = ['NAMESPACE', 'READY', 'LAST SEEN', 'REASON', 'RESTARTS', 'AGE', 'NODE'];
 /**
- * The columns that stay longest in a narrow page, in this order. Fields and the other ones of kubectl follow, and then the wide
- * ones.
+ * The columns that stay longest in a narrow page, in this order. Fields and the other ones of kubectl follow, and then
+ * the wide ones.
  */
 const mainColumns = [...textColumns, ...stateColumns, ...contextColumns];
 /** So many columns are shown however narrow the page is. */

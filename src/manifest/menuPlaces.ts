@@ -95,8 +95,8 @@ export const watchedEvent = placeInPage(panels.watch, 'event');
 
 /**
  * Returns the place in the menu of a table for an entry in the menu of the tree; undefined if no row of a key or a
- * directory has that entry. The page gives its rows the context that those of the tree have, so the conditions and the submenus are the
- * same.
+ * directory has that entry. The page gives its rows the context that those of the tree have, so the conditions and the
+ * submenus are the same.
  */
 export function findPlaceInTable({ menu, group, conditions }: MenuPlace): MenuPlace | undefined {
   const ofTree = keyspace.row(group);

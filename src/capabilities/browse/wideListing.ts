@@ -1,4 +1,6 @@
-/** Writes `list -o wide`: the keys of a level with the columns that their table has, their leases and their revisions. */
+/**
+ * Writes `list -o wide`: the keys of a level with the columns that their table has, their leases and their revisions.
+ */
 
 import { presentItems, runsOf } from '#core/base/collections';
 import { yieldIfDue } from '#core/base/eventLoop';

@@ -22,9 +22,9 @@ const defaultMaxSize = 1.5 * 1024 * 1024;
 /**
  * Returns a value in which each secret is replaced: the data and annotations of Secrets, `last-applied-configuration`,
  * fields, variables and keys whose names indicate a secret, texts that contain one (also in base64, compressed or as
- * JSON), their copies, and all bytes that are not text. Objects come back as JSON, unless nothing in them is hidden. YAML,
- * TOML and properties keep their layout. An
- * encrypted value keeps only its label, and a compressed object only its prefix. Never throws.
+ * JSON), their copies, and all bytes that are not text. Objects come back as JSON, unless nothing in them is hidden.
+ * YAML, TOML and properties keep their layout. An encrypted value keeps only its label, and a compressed object only
+ * its prefix. Never throws.
  */
 export function concealValue(
   key: Uint8Array,
@@ -93,8 +93,8 @@ export interface ValueText {
 }
 
 /**
- * Returns a whole value without its secrets, for output that is copied to logs. A text without secrets is returned as it
- * is stored, or as it is after unpacking. A Kubernetes object in a binary format becomes JSON.
+ * Returns a whole value without its secrets, for output that is copied to logs. A text without secrets is returned as
+ * it is stored, or as it is after unpacking. A Kubernetes object in a binary format becomes JSON.
  */
 export function concealAsText(
   key: Uint8Array,

@@ -45,7 +45,8 @@ export type ValueChange =
   | { readonly what: 'same' }
   /**
    * Both values have fields, or are multi-line texts. Changed lines of a text are fields without a path. There are no
-   * fields if only ignored ones changed, such as managedFields. `isPlain` is set unless the value is a Kubernetes object.
+   * fields if only ignored ones changed, such as managedFields. `isPlain` is set unless the value is a Kubernetes
+   * object.
    */
   | ({ readonly what: 'fields'; readonly isPlain?: true } & FieldChanges)
   /** Both values are short texts. */

@@ -17,11 +17,14 @@ export type JsonType = 'object' | 'array' | 'string' | 'number' | 'boolean';
 
 export type FormatChange =
   /**
-   * `notJson`: it begins like JSON, and is not. `lineEnd`, `byteOrderMark`: it has gained one. `notMessage`: it replaces
-   * a protobuf message whose bytes happen to be text.
+   * `notJson`: it begins like JSON, and is not. `lineEnd`, `byteOrderMark`: it has gained one. `notMessage`: it
+   * replaces a protobuf message whose bytes happen to be text.
    */
   | { readonly code: 'notJson' | 'lineEnd' | 'byteOrderMark' | 'notMessage' }
-  /** `fieldType`: of a field in JSON. `scalarType`: of a bare number or boolean, which its program can also read as a string. */
+  /**
+   * `fieldType`: of a field in JSON. `scalarType`: of a bare number or boolean, which its program can also read as a
+   * string.
+   */
   | {
       readonly code: 'fieldType' | 'scalarType';
       readonly path: FieldPath;

@@ -31,7 +31,8 @@ export interface MergedText {
 
 /**
  * Applies the changes from `before` to `mine` to `theirs`. In YAML, TOML and properties, it also checks that the result
- * is still valid, and that each field has the value that its editor gave it. In any text, each changed line must stay in its block. Takes long for long texts.
+ * is still valid, and that each field has the value that its editor gave it. In any text, each changed line must stay
+ * in its block. Takes long for long texts.
  */
 export function mergeText(before: string, mine: string, theirs: string): MergedText | MergeObstacle {
   const { text, overlaps } = mergeWithLastLine(before, mine, theirs);

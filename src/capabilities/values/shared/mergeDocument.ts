@@ -46,8 +46,8 @@ export interface CurrentValue {
 type MergedContents = readonly [before: DecodedValue, mine: DecodedValue, theirs: DecodedValue];
 
 /**
- * Applies an edit to the current value: field by field for plain JSON and for Kubernetes objects of the same version and
- * kind, and line by line for other text. Returns undefined for any other values.
+ * Applies an edit to the current value: field by field for plain JSON and for Kubernetes objects of the same version
+ * and kind, and line by line for other text. Returns undefined for any other values.
  * @throws EditError if the result cannot be stored.
  */
 export async function mergeDocument(
@@ -70,7 +70,9 @@ export async function mergeDocument(
   return { ...merged, value: await packValue(merged.value, layers, plaintext) };
 }
 
-/** Merges a file that both have changed within a ConfigMap or a Secret. Returns undefined if the entry is no such file. */
+/**
+ * Merges a file that both have changed within a ConfigMap or a Secret. Returns undefined if the entry is no such file.
+ */
 async function mergeEntryLines(
   contents: MergedContents,
   name: string,

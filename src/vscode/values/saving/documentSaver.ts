@@ -28,8 +28,8 @@ export class DocumentSaver {
   /**
    * Writes in a transaction that expects the `mod_revision` and the stored bytes that were read, so that no change is
    * overwritten unnoticed. As with `kubectl edit`, the edit of an object or of JSON is merged with what others have
-   * changed in other fields, and that of a text with what they have changed in other lines. The user edits plaintext; the value is then encrypted in the same way as the API server
-   * does it.
+   * changed in other fields, and that of a text with what they have changed in other lines. The user edits plaintext;
+   * the value is then encrypted in the same way as the API server does it.
    * @throws EtcdscopeError `key.conflict` or `cancelled` if the user chose not to write; `key.conflict` if the key
    * exists and may not be replaced, or changes during every attempt; `key.notFound` if the key does not exist and may
    * not be created; and whatever encoding, confirming, reading and writing throw.

@@ -87,9 +87,9 @@ function mergeInPlace(region: IUnstableRegion<string>, overlaps: Overlap[]): rea
 }
 
 /**
- * Returns the lines with the changes of both sides; undefined if those overlap. Git also refuses changes that only touch
- * each other. They are merged here if one of them replaces lines in place. Otherwise, a line that one side has added to
- * a block could end up in the block before it, if the other side has removed the first block.
+ * Returns the lines with the changes of both sides; undefined if those overlap. Git also refuses changes that only
+ * touch each other. They are merged here if one of them replaces lines in place. Otherwise, a line that one side has
+ * added to a block could end up in the block before it, if the other side has removed the first block.
  */
 function applyHunks(
   before: readonly string[],

@@ -10,8 +10,8 @@ import {
 } from './fieldTree';
 
 /**
- * Reads TOML. The parser reports no positions, so it also gets a copy of the text in which each value is replaced by its
- * number.
+ * Reads TOML. The parser reports no positions, so it also gets a copy of the text in which each value is replaced by
+ * its number.
  * @throws {NoFieldsError} if the text is not valid.
  */
 export function parseToml(text: string): ParsedText {

@@ -73,7 +73,8 @@ const outside: Place = { isKubernetes: false, depth: 0, name: '' };
 
 /**
  * What is hidden below a field. `object`: everything except what identifies the object. `metadata`: the annotations.
- * `section`: everything except the settings of an application's section such as `auth`. `base64`: everything, after decoding it like the data of a Secret.
+ * `section`: everything except the settings of an application's section such as `auth`. `base64`: everything, after
+ * decoding it like the data of a Secret.
  */
 type Secrecy = 'none' | 'object' | 'metadata' | 'section' | 'base64' | 'all';
 
