@@ -69,9 +69,9 @@ describe('npm start on a machine without etcd', function () {
     // The snapshot opens once VS Code has started everything else.
     page.setDefaultTimeout(3 * 60_000);
     await page.goto(pathToFileURL(startPage).href);
-    await treeRow(page, 'configmaps').waitFor();
+    await treeRow(page, 'gateway').waitFor();
     const [first] = await treeTexts(page);
-    assert.deepEqual(first, { label: 'kubernetes-a.db', description: 'revision 1,460 · snapshot' });
+    assert.deepEqual(first, { label: 'kubernetes-a.db', description: 'revision 1,487 · snapshot' });
     await page.locator('.tab', { hasText: 'Overview: kubernetes-a.db' }).waitFor();
     await page.screenshot({ path: join(testResultsDirectory, 'screenshots/start-without-etcd.png') });
   });

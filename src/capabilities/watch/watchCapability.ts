@@ -9,7 +9,6 @@ import type { WatchOptions, WatchUpdate } from '#core/etcd/watchKeys';
 import { settleAsFact } from '#core/health/fact';
 import { keyText } from '#core/keyspace/keyText';
 import { commonReadableParts } from '#core/keyspace/readableKeyspace';
-import { currentRevision } from '#core/keyspace/readKey';
 import { buildTable, type TableColumn } from '#report/buildTable';
 import { writerWords } from '#report/changeWords';
 import { errorSentence } from '#report/errors/errorSentences';
@@ -82,9 +81,11 @@ async function* watch(
   const since =
     input.since === undefined ? undefined : (await resolveRevision(store, input.since, context.signal)).revision;
   const newest = store.history.known?.revision ?? 0n;
+  // The user may be permitted to read only these ranges.
+  const readRevision = async () => (await store.range({ ...(ranges[0] ?? range), countOnly: true }, context)).revision;
   const describing: WriteOptions = {
     etcdPrefixes: store.etcdPrefixes,
-    replayedUpTo: since === undefined ? undefined : await currentRevision(store, context),
+    replayedUpTo: since === undefined ? undefined : await readRevision(),
     hasWholeValues,
     includesSecrets: input.includeSecrets === true && !context.conceal,
   };

@@ -11,6 +11,8 @@ const storageKey = 'keyspace.expandedRows';
  */
 export class ExpandedRows {
   private readonly ids = new LRUCache<string, true>({ max: maxExpanded });
+  /** They are not saved. A favorite begins collapsed, because expanding it counts as opening it. */
+  private readonly favorites = new WeakMap<TreeNode, boolean>();
 
   constructor(private readonly memory: Memory) {
     const saved = memory.get<unknown>(storageKey);
@@ -20,12 +22,15 @@ export class ExpandedRows {
   }
 
   has(node: TreeNode): boolean {
-    return this.ids.has(nodeId(node));
+    return this.favorites.get(node) ?? this.ids.has(nodeId(node));
   }
 
   set(node: TreeNode, isExpanded: boolean): void {
-    // A favorite begins collapsed, because expanding it counts as opening it.
-    if (node.kind === 'prefix' ? node.favorite : !(node.kind === 'group' && node.scope)) {
+    if (node.kind === 'prefix' && node.favorite) {
+      this.favorites.set(node, isExpanded);
+      return;
+    }
+    if (node.kind !== 'prefix' && !(node.kind === 'group' && node.scope)) {
       return;
     }
     if (isExpanded) {

@@ -61,7 +61,8 @@ describe('a tree that follows what others write', () => {
     await treeRow(page, 'late').waitFor();
     await somebodyElse.delete(bytesFromText('/registry/pods/shop/late'));
     await treeRow(page, 'late').getByText('deleted').waitFor();
-    await chooseFromContextMenu(treeRow(page, 'pods'), 'Refresh');
+    await treeRow(page, 'pods').hover();
+    await treeRow(page, 'pods').getByRole('button', { name: 'Refresh' }).click();
     await treeRow(page, 'late').waitFor({ state: 'detached' });
   });
 

@@ -50,7 +50,7 @@ describe('putting keys inside a watch', () => {
     await field('Key').press('End');
     await page.keyboard.type('mode\ngreen');
     await page.keyboard.press('Control+Enter');
-    await row('value: green').waitFor();
+    await row('created: green').waitFor();
     await bar().getByRole('button', { name: 'Undo' }).waitFor();
   });
 
@@ -71,13 +71,13 @@ describe('putting keys inside a watch', () => {
   it('keeps typed text when a row is selected or the tab is hidden', async () => {
     const { page } = workbench();
     await field('Value').fill('typed');
-    await row('value: green').click();
+    await row('created: green').click();
     await bar().getByText('Your text was kept.').waitFor();
     await runCommand(page, 'File: New Untitled Text File');
     await grid().waitFor({ state: 'hidden' });
     await runCommand(page, 'View: Close Editor');
     await untilField('Value', 'typed');
-    await row('value: green').click();
+    await row('created: green').click();
     await bar().getByRole('button', { name: 'Replace with Selected Key' }).click();
     await untilField('Value', 'green');
   });
@@ -99,7 +99,7 @@ describe('putting keys inside a watch', () => {
     const { page } = workbench();
     await put('/app/first', 'one');
     await put('/app/second', 'two');
-    await row('value: two').waitFor();
+    await row('created: two').waitFor();
     await grid().press('End');
     await untilField('Value', 'two');
     await page.keyboard.press('ArrowUp');
@@ -110,7 +110,7 @@ describe('putting keys inside a watch', () => {
       await field(name).press('ControlOrMeta+A');
       await field(name).press('Delete');
     }
-    await row('value: two').click();
+    await row('created: two').click();
     await untilField('Key', '/app/second');
     await field('Value').evaluate(value => [1, 2].map(() => value.ownerDocument.execCommand('undo')));
     assert.equal(await field('Key').inputValue(), '/app/second', 'Undo does not bring back a part of an earlier key');

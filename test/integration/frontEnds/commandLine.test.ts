@@ -326,7 +326,7 @@ describe('the command line', function () {
     await once(child.stdout, 'data');
     child.kill('SIGINT');
     const { code, stdout } = await result;
-    assert.deepEqual([code, stdout], [0, `${revision + 1n}\tput\t/watched/db-password\t\tnew value\n`]);
+    assert.deepEqual([code, stdout], [0, `-\t${revision + 1n}\tput\t/watched/db-password\t\tnew value\n`]);
   });
 
   it('does not name the manager of an earlier write as the writer of a restored object', async () => {

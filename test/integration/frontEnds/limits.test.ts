@@ -51,7 +51,7 @@ describe('answers that have a limit', function () {
     }
     await putConfigMap('plain', { host: 'db.example.com' });
     for (let index = 10; index < 40; index++) {
-      await putConfigMap(`hidden-${index}`, { 'app.properties': 'host=db.example.com\ndb.password=hunter2-hunter2\n' });
+      await putConfigMap(`hidden-${index}`, { 'app.conf': 'host db.example.com\npassword hunter2-hunter2\n' });
     }
   });
   after(async () => {

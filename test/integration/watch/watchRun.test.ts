@@ -59,7 +59,7 @@ describe('the run of a watch on a real etcd', function () {
     assert.equal(rows().length, 2);
     model.resume();
     assert.deepEqual(rows().slice(1), [
-      'created /paused/a value: one',
+      'created /paused/a created: one',
       'updated /paused/a one → two',
       'deleted /paused/a last value: two',
     ]);
