@@ -205,9 +205,9 @@ function comparePlainValues({
   isPlain,
   max = defaultMax,
 }: Comparison): ValueChange | undefined {
-  const isShownWhole = ({ object, text = '' }: DecodedValue) =>
-    object === undefined && !hasLines(text) && !mayContainSecret(text);
-  const needsFields = isPlain && !isSecret && !(isShownWhole(before) && isShownWhole(after));
+  // A single line is more likely a note than a file, and so is judged as a text.
+  const areSingleLines = [before, after].every(({ object, text = '' }) => object === undefined && !hasLines(text));
+  const needsFields = isPlain && !isSecret && !areSingleLines;
   const changes = needsFields ? findPlainChanges(key, before, after, max) : undefined;
   // If only the layout of a file has changed, its lines say more.
   return changes && (changes.fields.length > 0 || after.object !== undefined)

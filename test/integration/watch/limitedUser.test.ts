@@ -32,7 +32,7 @@ describe('etcdscope watch for a user who can read a part of the keys', function 
 
     it(`watches what is permitted, and says so ${login}`, async () => {
       const below = await watch('/apisix', '--limit=1');
-      assert.match(below.stdout, /^3\tput\t\/apisix\/a\b/, below.stderr);
+      assert.match(below.stdout, /^-\t3\tput\t\/apisix\/a\b/, below.stderr);
       assert.match(below.stderr, /The user client can read only a part .* covers \/apisix\/\*\./);
       const all = await watch('--limit=2');
       assert.deepEqual(all.stdout.match(/\/\S+/g)?.sort(), ['/apisix/a', '/shared/b']);

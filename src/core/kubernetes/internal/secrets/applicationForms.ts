@@ -18,10 +18,10 @@ const secretForms: readonly RegExp[] = [
 ];
 
 /** A name, and then a quoted value: `X-Api-Key "x"` of nginx, `$token != "x"`, `auth("x")` and `('DB_PASS', 'x')`. */
-const nameBeforeQuote = /(?<![\w-])([\w-]{2,80})(?:["'`] ?,| ?\(| ?[!=]?[=~]| ) {0,8}["'`][^\s"'`]/g;
+const nameBeforeQuote = /(?<![\w-])([\w-]{2,80})(?:["'`] ?,| ?\(| ?[!=]?[=~]| ) {0,8}(?=["'`][^\s"'`])/g;
 
 /** A list on one line, with a name before a value: `[Authorization, x]` and `[run, --password, x]`. */
-const nameInList = /(?:\[ ?["']?|[\s,]["']?--)([\w-]{2,80})["']?, ?[^\s\]]/g;
+const nameInList = /(?:\[ ?["']?|[\s,]["']?--)([\w-]{2,80})["']?(?=, ?[^\s\]])/g;
 
 /** Returns true if a string of an application contains a secret. */
 export function hasApplicationSecret(text: string): boolean {
