@@ -4,6 +4,7 @@
  * from the Leases of Kubernetes (`leaseTimes.ts`).
  */
 
+import { runsOf } from '#core/base/collections';
 import { isUnanswered, throwIfAborted, throwUnless } from '#core/base/errors';
 import type { CallOptions } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
@@ -45,6 +46,55 @@ export function timeOfRevision(
     }
     return reader.clock?.timeOf(revision);
   });
+}
+
+/** The number of times that are read at once. Each can read the Leases of all nodes. */
+const timesAtOnce = 16;
+
+/**
+ * Returns when each of several revisions was written, in few round trips. A revision between two revisions with the
+ * same time needs no read. Never rejects.
+ * @param options.maxReads After this many reads, a revision gets the span from the read time before it to that after it.
+ */
+export async function timesOfRevisions(
+  reader: KeyspaceReader,
+  revisions: readonly bigint[],
+  { maxReads = Number.POSITIVE_INFINITY, ...options }: TimeOptions & { readonly maxReads?: number } = {},
+): Promise<ReadonlyMap<bigint, RevisionTimeSpan | undefined>> {
+  const sorted = [...new Set(revisions)].sort((a, b) => Number(a - b));
+  const read = new Map<bigint, RevisionTimeSpan | undefined>();
+  let open: readonly bigint[] = sorted;
+  while (open.length > 0 && read.size < maxReads && !options.signal?.aborted) {
+    const chosen = spreadOver(open, timesAtOnce);
+    await Promise.all(chosen.map(async each => read.set(each, await timeOfRevision(reader, each, options))));
+    open = listUnread(sorted, read)
+      .filter(({ before, after }) => before?.from !== after?.from || before?.to !== after?.to)
+      .flatMap(run => run.revisions);
+  }
+  const times = new Map(read);
+  for (const { revisions: unread, before, after } of listUnread(sorted, read)) {
+    const span = before && after && before.from <= after.to ? { ...after, from: before.from } : undefined;
+    for (const revision of unread) {
+      times.set(revision, span);
+    }
+  }
+  return times;
+}
+
+/** Returns the runs of revisions whose times were not read, each with the times before and after it. */
+function listUnread(sorted: readonly bigint[], read: ReadonlyMap<bigint, RevisionTimeSpan | undefined>) {
+  const runs = runsOf(sorted, revision => read.has(revision));
+  return runs.flatMap((revisions, index) => {
+    const [before, after] = [runs[index - 1]?.at(-1), runs[index + 1]?.[0]].map(each => read.get(each ?? -1n));
+    return read.has(revisions[0] ?? -1n) ? [] : { revisions, before, after };
+  });
+}
+
+/** Returns up to `count` items at equal distances, including the first and the last one. */
+function spreadOver<Item>(items: readonly Item[], count: number): readonly Item[] {
+  const step = (items.length - 1) / (count - 1);
+  const indexes = new Set(Array.from({ length: count }, (_, index) => Math.round(index * step)));
+  return items.filter((_, index) => indexes.has(index));
 }
 
 /**

@@ -1,9 +1,11 @@
 /** The updates of a watch, and how to follow keys with one. */
 
+import { latin1FromBytes } from '../base/bytes';
 import { EtcdscopeError, hasCode } from '../base/errors';
 import { type KeyRange, prefixRange } from '../base/keyRange';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { Span } from '../keyspace/spans';
+import type { HistoryWrite } from '../keyspace/writeHistory';
 
 /** A change to one key. */
 export interface WatchEvent {
@@ -19,6 +21,34 @@ export interface WatchEvent {
   readonly lease?: bigint;
   /** The previous state of the key, if it was requested and the server still has it. */
   readonly previous?: KeyValue;
+}
+
+/** An event of a watch, and when it has arrived, in milliseconds since 1970. The time is absent if the event was replayed. */
+export interface ArrivedEvent {
+  readonly event: WatchEvent;
+  readonly arrivedAt?: number | undefined;
+}
+
+/** Returns an event in the form that the writes of files have too. */
+export function writeOfEvent(event: WatchEvent): HistoryWrite {
+  const { type, key, value, modRevision, lease, previous } = event;
+  return {
+    key,
+    id: latin1FromBytes(key),
+    revision: modRevision,
+    action: classifyEvent(event),
+    lease: () => (type === 'delete' ? previous?.lease : lease) ?? 0n,
+    stateBefore: () => previous,
+    value: () => value,
+    before: () => previous?.value,
+  };
+}
+
+function classifyEvent({ type, createRevision, modRevision }: WatchEvent): HistoryWrite['action'] {
+  if (type === 'delete') {
+    return 'deleted';
+  }
+  return createRevision === modRevision ? 'created' : 'changed';
 }
 
 /** A change of the state of the watch itself. */

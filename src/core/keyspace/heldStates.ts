@@ -2,6 +2,14 @@ import type { KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
 import { keyText } from './keyText';
 
+/** A state of a key, and the last revision at which the key had it. */
+export interface FormerValue {
+  readonly keyValue: KeyValue;
+  readonly until: bigint;
+  /** True if later writes of the key can be unknown. */
+  readonly isBeforeGap?: boolean;
+}
+
 /** The bytes that a state takes besides its key and its value. */
 const overhead = 200;
 
@@ -19,6 +27,11 @@ export class HeldStates {
     return this.states
       .get(keyText(key))
       ?.find(({ keyValue, until }) => keyValue.modRevision <= revision && revision <= until)?.keyValue;
+  }
+
+  /** Holds a state that was read elsewhere, as that of its key up to a revision. */
+  add(keyValue: KeyValue, revision: bigint): void {
+    this.hold({ key: keyValue.key, revision }, { keyValues: [keyValue], count: 1, more: false, revision });
   }
 
   /** Returns a reader that holds each key that it reads at a revision, and answers from memory where it can. */

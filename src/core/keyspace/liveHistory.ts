@@ -1,16 +1,14 @@
 /**
- * Reads the revisions of a key, as far as they are not compacted.
- *
- * Reads the history of a key in a live cluster. etcd has no call for this, so the history is read backwards: the state
- * of the key just before its last write is the result of the previous write. This ends at the creation of the key.
- * Earlier revisions are available only as watch events, and for these a server reads all later revisions, of all keys.
- * So only recent ones are searched (see writeHistory.ts).
+ * Reads the history of a key in a live cluster, as far as it is not compacted. etcd has no call for this, so the key is
+ * read at earlier revisions (see earlierStates.ts). This ends at the creation of the key. Earlier revisions are
+ * available only as watch events, and for these a server reads all later revisions, of all keys. So only recent ones
+ * are searched (see replayLimits.ts).
  */
 import { EtcdscopeError, hasCode, throwIfAborted } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { laterRevision } from '../base/keyValue';
+import { readEarlierStates } from './internal/earlierStates';
 import type { KeyspaceReader } from './keyspaceReader';
-import { readKeyAtRevision } from './readKey';
 import { maxPastRevisions } from './replayLimits';
 
 /** The fields of the updates of `EtcdStore.watch` that are used here. */
@@ -40,6 +38,8 @@ export interface LiveHistoryOptions extends CallOptions {
 }
 
 const maxRevisions = 500;
+/** The number of revisions that one step of a walk looks for: more than a screen has rows. */
+const revisionsOfStep = 64;
 const maxEvents = 10_000n;
 /** The maximum number of times to search the events for revisions before a creation of the key. */
 const maxWindows = 4;
@@ -62,61 +62,76 @@ export async function liveHistory(
   key: Uint8Array,
   options: LiveHistoryOptions = {},
 ): Promise<KeyHistory> {
-  const { signal, max = maxRevisions, window = maxEvents } = options;
+  const { signal, max = maxRevisions } = options;
   const { revision } = await source.range({ key, countOnly: true }, { signal });
-  const walk = new HistoryWalk(source, key, max, window, signal);
-  const end = await walk.run(revision);
-  return { revisions: walk.found.reverse(), end, revision };
+  const walk = new KeyHistoryWalk(source, key, revision, options);
+  while (!walk.end && walk.found.length < max) {
+    await walk.step();
+  }
+  const end = walk.found.length > max ? 'limit' : (walk.end ?? 'limit');
+  return { revisions: walk.found.slice(0, max).reverse(), end, revision };
 }
 
-class HistoryWalk {
+/** Reads the history of a key backwards, in steps. A step that has failed can be repeated. */
+export class KeyHistoryWalk {
   /** Newest first. */
   readonly found: KeyRevision[] = [];
+  /** Why nothing older can be found. Undefined as long as a further step can find more. */
+  end: HistoryEnd | undefined;
+  private windows = 0;
+  private readonly max: number;
+  private readonly window: bigint;
+  private readonly signal: AbortSignal | undefined;
 
+  /** @param from The newest revision to read. */
   constructor(
     private readonly source: HistorySource,
     private readonly key: Uint8Array,
-    private readonly max: number,
-    private readonly window: bigint,
-    private readonly signal: AbortSignal | undefined,
-  ) {}
+    private readonly from: bigint,
+    { signal, max = maxRevisions, window = maxEvents }: LiveHistoryOptions = {},
+  ) {
+    this.max = max;
+    this.window = window;
+    this.signal = signal;
+  }
 
-  /** Reads the key at a revision, and its history before it. */
-  async run(from: bigint): Promise<HistoryEnd> {
-    const oldestSearched = laterRevision(1n, from - maxPastRevisions);
-    let at = from;
-    for (let windows = 0; at > 0n; ) {
-      if (this.found.length >= this.max) {
-        return 'limit';
-      }
-      throwIfAborted(this.signal);
-      const keyValue = await readKeyAtRevision(this.source, this.key, {
-        signal: this.signal,
-        revision: at,
-        keysOnly: true,
-      });
-      if (keyValue === 'compacted') {
-        return 'compacted';
-      }
+  /**
+   * Adds older revisions to `found`, or sets `end`, or does both.
+   * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
+   */
+  async step(): Promise<void> {
+    const { source, key, signal } = this;
+    const revision = (this.found.at(-1)?.modRevision ?? this.from + 1n) - 1n;
+    if (revision <= 0n) {
       this.lastIsReadable();
-      if (keyValue) {
-        this.found.push(revisionOf(keyValue, at));
-        at = keyValue.modRevision - 1n;
-        continue;
-      }
-      if (windows++ === maxWindows || at < oldestSearched) {
-        return 'limit';
-      }
-      const earlier = await this.eventsUpTo(at, oldestSearched);
-      this.found.push(...earlier.events);
-      const oldest = earlier.events.at(-1);
-      if (!oldest) {
-        return earlier.end;
-      }
-      at = oldest.modRevision - 1n;
+      this.end = 'beginning';
+      return;
     }
-    this.lastIsReadable();
-    return 'beginning';
+    const { states, isCompacted } = await readEarlierStates(source, key, { revision, count: revisionsOfStep, signal });
+    if (states.length > 0 || !isCompacted) {
+      this.lastIsReadable();
+    }
+    this.found.push(...states.map(({ keyValue, readRevision }) => revisionOf(keyValue, readRevision)));
+    if (isCompacted) {
+      this.end = 'compacted';
+    } else if (states.length === 0) {
+      await this.searchEvents(revision);
+    }
+  }
+
+  /** @param last A revision at which the key did not exist. */
+  private async searchEvents(last: bigint): Promise<void> {
+    const oldestSearched = laterRevision(1n, this.from - maxPastRevisions);
+    if (this.windows === maxWindows || last < oldestSearched) {
+      this.end = 'limit';
+      return;
+    }
+    const { events, end } = await this.eventsUpTo(last, oldestSearched);
+    this.windows++;
+    this.found.push(...events);
+    if (events.length === 0) {
+      this.end = end;
+    }
   }
 
   /** Marks the last revision found as readable at its own revision, because an earlier revision could be read. */

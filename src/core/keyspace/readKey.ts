@@ -76,9 +76,5 @@ export async function readPastKeys(
   } catch (error) {
     throwUnless(error, ...goneCodes);
   }
-  const states: (KeyValue | undefined | 'compacted')[] = [];
-  for (const { key, ...request } of requests) {
-    states.push(await readKeyAtRevision(reader, key, { ...request, signal }));
-  }
-  return states;
+  return Promise.all(requests.map(({ key, ...request }) => readKeyAtRevision(reader, key, { ...request, signal })));
 }

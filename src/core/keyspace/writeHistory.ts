@@ -1,6 +1,6 @@
 /** The writes that a source knows of. */
 
-import type { CallOptions } from '../base/keyValue';
+import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { KeyEnd } from './deletedKeys';
 import type { KeyspaceReader } from './keyspaceReader';
 import type { Span } from './spans';
@@ -17,6 +17,8 @@ export interface HistoryWrite {
   readonly action: 'created' | 'changed' | 'deleted';
   /** For a deletion, the lease that the key had. 0n for none. */
   lease(): bigint;
+  /** Returns the previous state without its value; undefined for a new key, and if the source does not have it. */
+  stateBefore?(): Pick<KeyValue, 'modRevision' | 'createRevision' | 'version' | 'lease'> | undefined;
   /** Returns the written value; undefined for a deletion, and if the source does not have it. */
   value(): Uint8Array | undefined;
   /** Returns the previous value; undefined for a new key, and if the source does not have it. */

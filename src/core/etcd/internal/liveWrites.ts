@@ -1,4 +1,5 @@
-import { emptyBytes, latin1FromBytes } from '../../base/bytes';
+import { emptyBytes } from '../../base/bytes';
+import { throwUnless } from '../../base/errors';
 import { prefixRange } from '../../base/keyRange';
 import { laterRevision } from '../../base/keyValue';
 import { readRangesInBatches } from '../../keyspace/limitedReader';
@@ -7,7 +8,7 @@ import { maxPastRevisions } from '../../keyspace/replayLimits';
 import type { Span } from '../../keyspace/spans';
 import { clipSpansToRange, unitedSpans } from '../../keyspace/spans';
 import type { HistoryWrite, ReadWrites, WriteSpan } from '../../keyspace/writeHistory';
-import type { WatchEvent } from '../watchKeys';
+import { type WatchEvent, writeOfEvent } from '../watchKeys';
 import { type PastSource, readEvents } from './pastEvents';
 
 /** The number of revisions between two progress reports. */
@@ -20,24 +21,20 @@ export async function liveWrites(
   take: (write: HistoryWrite) => void,
 ): Promise<ReadWrites> {
   const range = prefixRange(prefix);
-  const { revision } = await source.range({ key: range.key, countOnly: true }, { signal });
+  const [{ revision }, isSinceReadable] = await Promise.all([
+    source.range({ key: range.key, countOnly: true }, { signal }),
+    canRead(source, range.key, asked.since, signal),
+  ]);
   const until = asked.until !== undefined && asked.until < revision ? asked.until : revision;
-  const oldest = await oldestRevision(source, range.key, revision, { signal });
+  // The search takes several round trips, and its result matters only if the span begins before it.
+  const oldest = isSinceReadable ? 1n : await oldestRevision(source, range.key, revision, { signal });
   const readable = asked.since !== undefined && asked.since > oldest ? asked.since : oldest;
   // The server reads up to its newest revision, wherever the span ends.
   const affordable = revision - maxPastRevisions;
   const since = laterRevision(readable, affordable < until ? affordable : until);
   const takeEvent = (event: WatchEvent): void => {
-    const { type, key, value, modRevision, lease, previous } = event;
-    take({
-      key,
-      id: latin1FromBytes(key),
-      revision: modRevision,
-      action: classifyEvent(event),
-      lease: () => (type === 'delete' ? previous?.lease : lease) ?? 0n,
-      value: () => value,
-      before: () => previous?.value,
-    });
+    const { modRevision } = event;
+    take(writeOfEvent(event));
     if (modRevision % progressStep === 0n) {
       progress?.(Number(modRevision - since) / Number(until - since));
     }
@@ -54,6 +51,24 @@ export async function liveWrites(
     return { since, until, gap: 'compacted' };
   }
   return { since, until, gap: isConfirmed ? undefined : 'unconfirmed' };
+}
+
+async function canRead(
+  source: PastSource,
+  key: Uint8Array,
+  revision: bigint | undefined,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  if (!revision) {
+    return false;
+  }
+  try {
+    await source.range({ key, revision, countOnly: true }, { signal });
+    return true;
+  } catch (error) {
+    throwUnless(error, 'revision.compacted', 'revision.future');
+    return false;
+  }
 }
 
 /** Each takes a stream, and proxies often permit a hundred. */
@@ -80,11 +95,4 @@ async function joinSpans(
     .slice(0, maxWatchedSpans - 1);
   const skipped = new Set(largest.map(({ gap }) => gap));
   return skipped.size > 0 ? unitedSpans([...spans, ...gaps.filter(gap => !skipped.has(gap))]) : undefined;
-}
-
-function classifyEvent({ type, createRevision, modRevision }: WatchEvent): HistoryWrite['action'] {
-  if (type === 'delete') {
-    return 'deleted';
-  }
-  return createRevision === modRevision ? 'created' : 'changed';
 }

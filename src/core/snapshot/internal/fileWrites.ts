@@ -140,6 +140,12 @@ class RowWrite implements HistoryWrite {
     return row < 0 ? 0n : this.source.index.rows.numbersOf(row).lease;
   }
 
+  stateBefore() {
+    const { rows } = this.source.index;
+    const hasState = this.action !== 'created' && this.earlier >= 0;
+    return hasState ? { ...rows.numbersOf(this.earlier), modRevision: rows.revisionOf(this.earlier) } : undefined;
+  }
+
   value(): Uint8Array | undefined {
     return this.action === 'deleted' ? undefined : this.source.valueOf(this.row);
   }
