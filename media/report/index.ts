@@ -77,11 +77,11 @@ function show(view: AnyReport): void {
     const [refresh] = actions.filter(({ isRefresh }) => isRefresh).map(actionButton);
     header.replaceChildren(...heading({ title, facts, takenAt, buttons, refresh }));
   }
-  const { finder, filters } = view;
+  const { finder } = view;
   keepChildren(
     content,
     presentItems([
-      (finder || filters) && drawn.of([finder, filters], () => drawScope(view, act)),
+      finder && drawn.of(finder, () => drawScope(finder, act)),
       stages && drawStages(stages),
       progress ? progressLine(title, progress) : drawVerdict(verdict, verdictActions),
       notice && element('div', { class: 'notice' }, icon(icons.information), paragraph(notice)),

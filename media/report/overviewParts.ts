@@ -1,6 +1,6 @@
 /** The parts of the Overview. Their styles are in overview.css. */
 import type { Button } from '#report/buttons';
-import type { AnyReport, ReportAction, ReportLine, ReportTile } from '#report/reportView';
+import type { ReportAction, ReportLine, ReportTile } from '#report/reportView';
 import { element, icon, keepChildren } from '../ui/element';
 import { icons } from '../ui/icons';
 import { levelNames } from '../ui/levelNames';
@@ -12,17 +12,11 @@ export function plainButton(look: string, { id, label }: ReportAction<Button>, a
   return element('button', { class: look, text: label, on: { click: () => act(id) } });
 }
 
-/** Returns the line above the verdict: the filters, and the field for a search. */
-export function drawScope({ filters = [], finder }: Pick<AnyReport, 'filters' | 'finder'>, act: Act): HTMLElement {
-  const chips = filters.map(filter => {
-    const chip = plainButton('chip', filter, act);
-    chip.setAttribute('aria-pressed', String(filter.isChosen));
-    return chip;
-  });
-  return element('div', { class: 'scope' }, ...chips, finder && drawFinder(finder, act));
+/** Returns the line above the verdict, with the field for a search. */
+export function drawScope(finder: ReportAction<Button>, act: Act): HTMLElement {
+  return element('div', { class: 'scope' }, drawFinder(finder, act));
 }
 
-/** Returns a button that looks like a field, as VS Code's command center does. */
 function drawFinder({ id, label }: ReportAction<Button>, act: Act): HTMLElement {
   const options = { class: 'finder', on: { click: () => act(id) } };
   return element('button', options, icon(icons.search), element('span', { class: 'ellipsis', text: label }));

@@ -42,6 +42,11 @@ export interface GridOptions<Row, Id extends string> extends RowOptions<Row, Id>
   readonly onSelect?: (row: Row | undefined) => void;
   /** Without it, the grid does not follow new rows. */
   readonly onFollow?: (isFollowing: boolean) => void;
+  /**
+   * True if new rows appear at the beginning. A list that is not scrolled then shows them, unless that would move the
+   * active row away under the pointer.
+   */
+  readonly isNewestFirst?: boolean;
   /** Called when a column heading is pressed. Without it, headings are not buttons. */
   readonly onSort?: (column: Id) => void;
 }
@@ -123,6 +128,14 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     return this.follows;
   }
 
+  get isAtTop(): boolean {
+    return this.scroller.scrollTop === 0;
+  }
+
+  scrollToTop(): void {
+    this.scroller.scrollTop = 0;
+  }
+
   /** Follows the newest rows, or stays at the current position. */
   setFollowing(follows: boolean): void {
     if (this.changeFollowing(follows)) {
@@ -142,6 +155,12 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     );
   }
 
+  /** Hides the columns that had content in earlier rows, until a row has some again. */
+  hideEmptyColumns(): void {
+    this.filledColumns.clear();
+    this.placeColumns();
+  }
+
   /** Marks the column by which the rows are sorted. */
   showSort(column: Id, isDescending: boolean): void {
     for (const [id, heading] of this.headings) {
@@ -155,13 +174,15 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     this.known = rows;
     this.showFilledColumns();
     const { scrollTop } = this.scroller;
+    const isPointedAt = this.active !== undefined && this.scroller.matches(':hover');
+    const staysAtTop = this.options.isNewestFirst && scrollTop === 0 && !isPointedAt;
     // The list must have its new height before it can scroll there.
     this.sizeBody();
     if (rows.generation !== before.generation) {
       this.deselect();
       this.pool.forget();
       this.asked = '';
-    } else if (!this.follows && rows.first !== before.first) {
+    } else if (!this.follows && rows.first !== before.first && !staysAtTop) {
       // Otherwise, rows that were added or removed at the beginning would shift the others.
       this.scroller.scrollTop = scrollTop - (rows.first - before.first) * this.rowHeight;
     }
@@ -316,7 +337,9 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
   private ask(): void {
     const { viewport } = this;
     // While the list follows, the extension knows which rows are on screen.
-    const text = viewport.isFollowing ? `end ${viewport.limit}` : `${viewport.from} ${viewport.top} ${viewport.limit}`;
+    const text = viewport.isFollowing
+      ? `end ${viewport.limit}`
+      : `${viewport.from} ${viewport.top} ${viewport.limit} ${this.isAtTop}`;
     if (text !== this.asked) {
       this.asked = text;
       this.options.onView(viewport);

@@ -4,7 +4,7 @@
  */
 export function moveAlongRow(event: KeyboardEvent, grid: HTMLElement, activeRow: HTMLElement | undefined): boolean {
   const { key, target } = event;
-  const buttons = [...(activeRow?.querySelectorAll<HTMLElement>('.table-actions > *') ?? [])];
+  const buttons = [...(activeRow?.querySelectorAll<HTMLElement>('.table-actions > :not([hidden])') ?? [])];
   const at = buttons.indexOf(target as HTMLElement);
   if (at < 0 && target !== grid) {
     return false;

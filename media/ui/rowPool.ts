@@ -35,6 +35,8 @@ export interface RowAction<Row> {
   /** One of `icons`. */
   readonly icon: string;
   readonly onClick: (row: Row) => void;
+  /** Returns true for the rows that have the button. By default, all have it. */
+  readonly isOffered?: (row: Row) => boolean;
 }
 
 export interface RowOptions<Row, Id extends string> {
@@ -66,6 +68,7 @@ export interface PlacedRow<Row> {
 interface DrawnRow<Row> {
   readonly element: HTMLElement;
   readonly cells: readonly HTMLElement[];
+  readonly buttons: HTMLElement[];
   number: number;
   row: Row | undefined;
   /** The position that was set last, so that only changes reach the browser. */
@@ -147,6 +150,9 @@ export class RowPool<Row, Id extends string> {
         cell.removeAttribute('title');
       }
     }
+    for (const [index, button] of drawn.buttons.entries()) {
+      button.hidden = this.options.actions[index]?.isOffered?.(row) === false;
+    }
     setAttributes(drawn.element, { [menuAttribute]: this.options.menuOf?.(row) });
   }
 
@@ -176,6 +182,7 @@ export class RowPool<Row, Id extends string> {
     const drawn: DrawnRow<Row> = {
       element: element('div', { id: `row-${this.body.childElementCount}`, role: 'row' }),
       cells,
+      buttons: [],
       number: -1,
       row: undefined,
       placed: '',
@@ -186,6 +193,7 @@ export class RowPool<Row, Id extends string> {
       setAttributes(button, { tabindex: -1 });
       return button;
     });
+    drawn.buttons.push(...buttons);
     drawn.element.append(...cells);
     // In a narrow window, an empty cell would cover the last column.
     if (buttons.length > 0) {

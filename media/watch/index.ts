@@ -16,10 +16,11 @@ import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { openPage } from '../ui/page';
 import { readStartData } from '../ui/startData';
-import { drawDetails } from './details';
+import { drawDetails } from '../ui/writeDetails';
+import { eventTimeText } from '../ui/writeList';
 import { createEvents, menuContext, pageContext } from './events';
 import { createHeading } from './heading';
-import { changeLabels, eventTimeText } from './labels';
+import { actionLabels, changeLabels } from './labels';
 import { PutForm } from './putForm';
 import { createToolbar } from './toolbar';
 
@@ -223,11 +224,17 @@ function showDetails(id: number, next: DetailsView | undefined): void {
     return;
   }
   shownDetails = text;
-  const act = (action: KeyAction) => host.post('key', { id, action });
+  const offer = (action: KeyAction) => ({
+    label: actionLabels[action],
+    isPrimary: action === 'compare',
+    onClick: () => host.post('key', { id, action }),
+  });
   const close = () => {
     events.deselect();
     events.focus();
   };
-  const parts = next ? drawDetails(next, isWritable, { act, close }) : [];
+  const actions = ['compare', 'compareWithNow', 'open', 'reveal', 'copyKey', next?.isPinned ? 'unpin' : 'pin'] as const;
+  const dangerous = isWritable ? offer('delete') : undefined;
+  const parts = next ? drawDetails(next, { buttons: actions.map(offer), dangerous, close }) : [];
   details.replaceChildren(...parts);
 }

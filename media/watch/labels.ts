@@ -1,13 +1,11 @@
 import type { ChangeFilter, KeyAction } from '#protocol/watch';
-import { timeText } from '#report/timeText';
-import { l10n, language } from '../ui/l10n';
+import { l10n } from '../ui/l10n';
+import { changeKindLabels } from '../ui/writeList';
 
 export const changeLabels: Readonly<Record<ChangeFilter, string>> = {
   all: l10n.t('All changes'),
   put: l10n.t('Puts'),
-  created: l10n.t('Created'),
-  updated: l10n.t('Changed'),
-  deleted: l10n.t('Deleted'),
+  ...changeKindLabels,
 };
 
 export const actionLabels: Readonly<Record<KeyAction, string>> = {
@@ -20,6 +18,3 @@ export const actionLabels: Readonly<Record<KeyAction, string>> = {
   pin: l10n.t('Pin'),
   unpin: l10n.t('Unpin'),
 };
-
-/** Formats the time of an event, to milliseconds. */
-export const eventTimeText = (time: number) => timeText(time, language, 'milliseconds');

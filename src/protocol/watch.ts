@@ -56,6 +56,8 @@ export interface EventView {
   readonly isEarlier: boolean;
   /** About when an earlier event happened, if that is known. */
   readonly estimate?: string;
+  /** Replaces the time of the row, for a list whose extension formats it. */
+  readonly timeText?: string;
 }
 
 export interface RowView {
@@ -102,7 +104,7 @@ export interface WatchView {
   readonly pins: readonly PinView[];
 }
 
-export interface RowsView {
+export interface RowsView<Row = RowView> {
   /** Changes with each new list. Rows of earlier lists are no longer valid. */
   readonly generation: number;
   /** The rows [first, end) can be requested. Each row keeps its number as long as it exists. */
@@ -110,7 +112,7 @@ export interface RowsView {
   readonly end: number;
   /** The number of the first of `rows`, which are the visible ones. */
   readonly from: number;
-  readonly rows: readonly RowView[];
+  readonly rows: readonly Row[];
 }
 
 export interface FiguresView {
@@ -146,7 +148,7 @@ export interface DetailsView {
   readonly fields: readonly FieldView[];
   /** The number of changed fields that `fields` omits. */
   readonly omitted: number;
-  readonly isPinned: boolean;
+  readonly isPinned?: boolean;
 }
 
 /** The actions for the key of an event, the same as in the tree. */

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { equalBytes } from '#core/base/bytes';
+import { emptyBytes, equalBytes } from '#core/base/bytes';
 import { endOfKeyspace, type KeyRange, prefixEnd } from '#core/base/keyRange';
-import { quoted } from './keyInput';
+import { quoted, shownKey } from './keyInput';
+import { keysText } from './messageText';
 
 export function rangeKind({ key, rangeEnd }: KeyRange): 'key' | 'all' | 'from' | 'prefix' | 'range' {
   if (!rangeEnd) {
@@ -23,4 +24,15 @@ export function rangeText(range: KeyRange): string {
     prefix: l10n.t('the prefix {0}', key),
     range: l10n.t('the keys from {0} to before {1}', key, quoted(range.rangeEnd ?? range.key)),
   }[rangeKind(range)];
+}
+
+/** Returns a name for several keys, such as "9 keys with the prefix /config/qa/". */
+export function keyGroupText(keys: readonly Uint8Array[]): string {
+  const [first = emptyBytes] = keys;
+  const shared = keys.reduce((length, key) => {
+    const end = first.subarray(0, length).findIndex((byte, index) => byte !== key[index]);
+    return end < 0 ? length : end;
+  }, first.length);
+  const count = keysText(keys.length);
+  return shared === 0 ? count : l10n.t('{0} with the prefix {1}', count, shownKey(first.subarray(0, shared)));
 }

@@ -15,7 +15,8 @@ import { selectedTarget } from '../shared/targets/commandTarget';
 import { findKeyOrPrefix, isConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import { targetFromUri } from '../shared/targets/keyUri';
 import { rangeOfRow } from '../shared/targets/selectedRows';
-import { scopeText, type WatchScope } from './watchScope';
+import { scopeText } from '../shared/writeLists/rowNames';
+import type { WatchScope } from './watchScope';
 
 /**
  * Returns what to watch: the row that a command was called on, the key of an editor, or the prefix that the user

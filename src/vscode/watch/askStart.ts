@@ -7,8 +7,9 @@ import { readableReader } from '../shared/connections/connectedSource';
 import { findingRevision, timeProblem } from '../shared/dialogs/askRevision';
 import { showInformationMessage, showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
-import type { WatchStart } from './watchRun';
-import { scopeText, type WatchScope } from './watchScope';
+import { scopeText } from '../shared/writeLists/rowNames';
+import type { WatchStart } from '../shared/writeLists/watchRun';
+import type { WatchScope } from './watchScope';
 
 /**
  * Milliseconds before now at which the choice "The Last Five Minutes" starts: the compaction interval of an API server,

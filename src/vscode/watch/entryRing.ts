@@ -3,7 +3,8 @@ import { equalBytes } from '#core/base/bytes';
 import { keyText } from '#core/keyspace/keyText';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { EventFilter } from '#protocol/watch';
-import { type EventEntry, isBreak, type ListEntry, nameOfKey } from './listEntry';
+import { nameOfKey } from '../shared/writeLists/rowNames';
+import { type EventEntry, isBreak, type ListEntry } from './listEntry';
 
 export interface RingLimits {
   /** The maximum number of entries. */

@@ -5,6 +5,8 @@ import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { EventView, RowView } from '#protocol/watch';
 import { unreadText, writerWords } from '#report/changeWords';
 import { millisecondsText, numberText, numberTexts, textLanguage } from '#report/messageText';
+import { nameOfKey } from '../shared/writeLists/rowNames';
+import type { Mark } from '../shared/writeLists/watchRun';
 import {
   type DescribeTools,
   describeEntry,
@@ -16,7 +18,7 @@ import {
 } from './describeEntry';
 import type { EarlierTimes } from './earlierTimes';
 import { entryWords } from './entryWords';
-import { type EventEntry, isAboutLease, isBreak, type ListEntry, type Mark, nameOfKey } from './listEntry';
+import { type EventEntry, isAboutLease, isBreak, type ListEntry } from './listEntry';
 
 export interface RowTools extends DescribeTools {
   /** Returns what happened to the lease of a key. Never rejects. */

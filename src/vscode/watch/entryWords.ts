@@ -1,14 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { decodeValue } from '#core/kubernetes/decodeValue';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
-import { textAt } from '#core/kubernetes/json';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { shownMessage } from '#core/kubernetes/shownValue';
 import { changeWords } from '#report/changeWords';
-import { type EventEntry, nameOfKey } from './listEntry';
-
-/** The maximum size of an Event that is decoded, in bytes. Those of Kubernetes have about 1 KiB. */
-const maxEventBytes = 16 * 1024;
+import { eventWords } from '#report/eventWords';
+import { nameOfKey } from '../shared/writeLists/rowNames';
+import type { EventEntry } from './listEntry';
 
 /**
  * Returns the text of an event in one line: its content if that says more, and what has changed.
@@ -42,13 +38,4 @@ export function contentWords(
 ): string | undefined {
   const value = change === 'deleted' ? before : after;
   return value && nameOfKey(key, etcdPrefixes).resource === 'events' ? eventWords(key, value) : undefined;
-}
-
-function eventWords(key: Uint8Array, value: Uint8Array): string | undefined {
-  if (value.length > maxEventBytes) {
-    return undefined;
-  }
-  const { kind, object } = decodeValue(key, value);
-  const parts = [textAt(object, 'reason'), textAt(object, 'message')].filter(Boolean);
-  return kind === 'Event' && parts.length > 0 ? shownMessage(parts.join(': '), []) : undefined;
 }

@@ -4,10 +4,11 @@ import { keyText } from '#core/keyspace/keyText';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { WriteOrigin } from '#core/kubernetes/writeOrigin';
+import { nameOfKey } from '../shared/writeLists/rowNames';
 import { describeOpened, originOf, withBefore } from './describeEntry';
 import type { RowTools } from './entryRows';
 import { entryWords } from './entryWords';
-import { type EventEntry, nameOfKey } from './listEntry';
+import type { EventEntry } from './listEntry';
 
 /** The maximum number of fields that a line names. */
 const maxFields = 20;

@@ -1,19 +1,9 @@
-import { bytesFromText } from '#core/base/bytes';
-import { getOrCreate } from '#core/base/collections';
 import type { WatchEvent } from '#core/etcd/watchKeys';
-import { keyText } from '#core/keyspace/keyText';
 import { isLeaseRenewal } from '#core/kubernetes/leaseRenewal';
-import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { ChangeKind } from '#protocol/watch';
-
-/** The name of a key in the list. */
-export interface EventName {
-  /** The resource of a Kubernetes key; otherwise empty. */
-  readonly resource: string;
-  readonly namespace: string;
-  /** The object's name, or the key. */
-  readonly name: string;
-}
+import { nameOfKey } from '../shared/writeLists/rowNames';
+import type { Mark } from '../shared/writeLists/watchRun';
 
 /** An event in the memory of a watch. */
 export interface EventEntry {
@@ -50,17 +40,6 @@ export interface MarkEntry {
   readonly time: number;
   readonly mark: Mark;
 }
-
-export type Mark =
-  | { readonly what: 'began'; readonly revision: bigint; readonly endpoint: string }
-  /** The events after the revision are replayed. With `omitsEvents`, the earlier window has also listed older ones. */
-  | { readonly what: 'reloaded'; readonly revision: bigint; readonly omitsEvents: boolean }
-  | { readonly what: 'reconnected'; readonly milliseconds: number; readonly endpoint: string }
-  /** These revisions were compacted before they could be read, so their events are unknown. */
-  | { readonly what: 'gap'; readonly from: bigint; readonly to: bigint }
-  /** The cluster was restored from a backup or replaced by a different one. Its revisions start over, with a gap before them. */
-  | { readonly what: 'replaced' }
-  | { readonly what: 'ended' };
 
 /** Returns true if the events after the mark do not continue those before it. */
 export function isBreak({ what }: Mark): boolean {
@@ -120,42 +99,6 @@ function classifyChange({ type, version }: WatchEvent): EventEntry['change'] {
   }
   // etcd counts the writes of a key from 1. The count starts over if a key is deleted and created again.
   return version === 1n ? 'created' : 'updated';
-}
-
-/** The maximum length of a name in characters. A key can be larger than a megabyte. */
-const maxNameLength = 250;
-const names = new WeakMap<Uint8Array, EventName>();
-
-/** Returns the name of a key in the list. It is determined on first use, and then cached. */
-export function nameOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): EventName {
-  return getOrCreate(names, key, () => {
-    const described = describeRegistryKey(key, etcdPrefixes);
-    return described?.name === undefined
-      ? { resource: '', namespace: '', name: readable(key) }
-      : {
-          resource: readable(bytesFromText(described.resource)),
-          namespace: readable(bytesFromText(described.namespace ?? '')),
-          name: readable(bytesFromText(described.name)),
-        };
-  });
-}
-
-/**
- * Returns text in the notation of keys, so that no character can hide or reorder the text beside it. Long text is
- * shortened in the middle.
- */
-export function readable(bytes: Uint8Array): string {
-  const text = keyText(bytes.subarray(0, maxNameLength));
-  if (bytes.length <= maxNameLength && text.length <= maxNameLength) {
-    return text;
-  }
-  const half = maxNameLength / 2;
-  let end = Math.max(0, bytes.length - half);
-  // Not inside a UTF-8 character, whose continuation bytes all begin with the bits 10.
-  while (((bytes[end] ?? 0) & 0xc0) === 0x80 && end > bytes.length - half - 4) {
-    end--;
-  }
-  return `${text.slice(0, half)}…${keyText(bytes.subarray(end)).slice(-half)}`;
 }
 
 /**

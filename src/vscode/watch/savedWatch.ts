@@ -2,7 +2,7 @@ import { throwUnless } from '#core/base/errors';
 import { flag, oneOf, optional, record, type Shape, type ShapeType, text } from '#core/base/shape';
 import { keyFromPath, pathFromKey } from '#core/keyspace/keyPath';
 import { isKeyTarget } from '../shared/targets/keyTarget';
-import type { WatchStart } from './watchRun';
+import type { WatchStart } from '../shared/writeLists/watchRun';
 import { bytesOfScope, type WatchScope } from './watchScope';
 
 /**

@@ -1,7 +1,7 @@
 import { hasPrefixAt } from '#core/kubernetes/atRestLabel';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { maxChoices } from '#protocol/watch';
-import { nameOfKey } from './listEntry';
+import { nameOfKey } from '../shared/writeLists/rowNames';
 
 /**
  * The maximum number of directories whose names are collected. Beyond that, names may be missing from the filter menus.

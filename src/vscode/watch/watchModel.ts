@@ -9,8 +9,9 @@ import {
   maxPins,
   rateSeconds,
 } from '#protocol/watch';
+import type { Mark } from '../shared/writeLists/watchRun';
 import { EntryList, EntryRing, matchesFilter, noFilter, type RingLimits } from './entryRing';
-import { type EventEntry, entryOfEvent, type ListEntry, type Mark } from './listEntry';
+import { type EventEntry, entryOfEvent, type ListEntry } from './listEntry';
 import { SeenNames } from './seenNames';
 
 /** Events per second above which a person cannot read each of them. */

@@ -19,6 +19,7 @@ import type { Services } from '../shared/services';
 import { watchEvents } from '../shared/settings';
 import { rangeOfRow } from '../shared/targets/selectedRows';
 import { loadDescribeChange } from '../shared/values/messageTypeSettings';
+import { type RunState, WatchRun, type WatchStart } from '../shared/writeLists/watchRun';
 import { actOnEvent, besideWatch, type EventAction } from './actOnEvent';
 import { askStart } from './askStart';
 import { EarlierTimes } from './earlierTimes';
@@ -31,7 +32,6 @@ import { PutBar } from './putBar';
 import { readBefore } from './readBefore';
 import { savedWatch } from './savedWatch';
 import { WatchModel } from './watchModel';
-import { type RunState, WatchRun, type WatchStart } from './watchRun';
 import { bytesOfScope, isWithinLeases, scopeName, type WatchScope } from './watchScope';
 import { watchView } from './watchView';
 

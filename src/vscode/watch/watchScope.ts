@@ -1,4 +1,3 @@
-import * as l10n from '@vscode/l10n';
 import { keyText } from '#core/keyspace/keyText';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { shortenedKey } from '#report/keyInput';
@@ -11,11 +10,6 @@ export type WatchScope = KeyTarget | PrefixTarget;
 /** Returns the key or the prefix. */
 export function bytesOfScope(scope: WatchScope): Uint8Array {
   return isKeyTarget(scope) ? scope.key : scope.prefix;
-}
-
-/** Returns the key, or the prefix with a word that says so: an asterisk could be part of a key. */
-export function scopeText(scope: WatchScope): string {
-  return isKeyTarget(scope) ? shortenedKey(scope.key) : l10n.t('Prefix {0}', shortenedKey(scope.prefix));
 }
 
 /** Returns the name of the objects, or the last part of the key or prefix, for the title of a tab. */

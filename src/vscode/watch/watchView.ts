@@ -1,17 +1,15 @@
-import * as l10n from '@vscode/l10n';
 import { errorAbout } from '#capabilities/errorAbout';
 import type { PinView, WatchView } from '#protocol/watch';
 import { errorSentence, errorSummary } from '#report/errors/errorSentences';
 import { shortened } from '#report/messageText';
 import { isReadOnly } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
-import { isKeyTarget } from '../shared/targets/keyTarget';
+import { readable, scopeText } from '../shared/writeLists/rowNames';
+import { stateView } from '../shared/writeLists/stateView';
+import type { RunState } from '../shared/writeLists/watchRun';
 import type { EntryRows } from './entryRows';
-import { readable } from './listEntry';
-import { stateView } from './stateView';
 import type { Pin, WatchModel } from './watchModel';
-import type { RunState } from './watchRun';
-import { scopeText, type WatchScope } from './watchScope';
+import type { WatchScope } from './watchScope';
 
 export interface ViewParts {
   readonly model: WatchModel;
@@ -29,7 +27,7 @@ export function watchView({ model, state, scope, services, rows, isEmpty }: View
   const configuration = connections.find(scope.connectionId)?.configuration;
   return {
     name: shortened(configuration?.name ?? scope.connectionId),
-    scope: !isKeyTarget(scope) && scope.prefix.length === 0 ? l10n.t('All keys') : scopeText(scope),
+    scope: scopeText(scope),
     state: stateView(state, {
       now: Date.now(),
       isEmpty,

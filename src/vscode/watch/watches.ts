@@ -6,11 +6,11 @@ import { numberText } from '#report/messageText';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { keyRowsOf } from '../shared/targets/selectedRows';
+import type { WatchStart } from '../shared/writeLists/watchRun';
 import type { EventAction } from './actOnEvent';
 import { askReadableScope, askScope } from './askScope';
 import { watchOf } from './savedWatch';
 import { WatchPanel } from './watchPanel';
-import type { WatchStart } from './watchRun';
 import type { WatchScope } from './watchScope';
 
 /** The maximum number of selected rows to watch. */

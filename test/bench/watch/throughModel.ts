@@ -1,8 +1,8 @@
 import type { KeyRange } from '#core/base/keyRange';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { WatchRun } from '#vscode/shared/writeLists/watchRun';
 import { WatchModel } from '#vscode/watch/watchModel';
-import { WatchRun } from '#vscode/watch/watchRun';
 
 /** What a panel's watch holds by default. */
 const limits = { entries: 10_000, bytes: 64 * 1024 * 1024 };

@@ -6,10 +6,10 @@ import { openEtcd } from '#core/etcd/openEtcd';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { type RestorableEtcd, startEtcd, startRestorableEtcd } from '#test/support/etcd/index';
 import { assertIncludes, eventually } from '#test/support/eventually';
+import { WatchRun, type WatchStart } from '#vscode/shared/writeLists/watchRun';
 import { markText } from '#vscode/watch/entryRows';
 import { savedWatch, watchOf } from '#vscode/watch/savedWatch';
 import { WatchModel } from '#vscode/watch/watchModel';
-import { WatchRun, type WatchStart } from '#vscode/watch/watchRun';
 
 const prefix = bytesFromText('/resumed/');
 

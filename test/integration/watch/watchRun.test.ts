@@ -13,9 +13,9 @@ import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { watchersOf } from '#test/support/etcd/watchers';
 import { eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
+import { WatchRun, type WatchStart } from '#vscode/shared/writeLists/watchRun';
 import { EntryRows } from '#vscode/watch/entryRows';
 import { WatchModel } from '#vscode/watch/watchModel';
-import { WatchRun, type WatchStart } from '#vscode/watch/watchRun';
 
 const bytes = bytesFromText;
 

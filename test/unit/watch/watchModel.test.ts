@@ -3,8 +3,9 @@ import { bytesFromText } from '#core/base/bytes';
 import type { WatchEvent } from '#core/etcd/watchKeys';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { seededRandom } from '#test/support/seededRandom';
+import { nameOfKey } from '#vscode/shared/writeLists/rowNames';
 import { noFilter } from '#vscode/watch/entryRing';
-import { type ListEntry, nameOfKey } from '#vscode/watch/listEntry';
+import type { ListEntry } from '#vscode/watch/listEntry';
 import { WatchModel } from '#vscode/watch/watchModel';
 
 const start = Date.UTC(2026, 0, 1);

@@ -5,10 +5,10 @@ import { EtcdscopeError } from '#core/base/errors';
 import type { WatchOptions, WatchUpdate } from '#core/etcd/watchKeys';
 import { minCostlyRevisions } from '#core/keyspace/replayLimits';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { stateView } from '#vscode/shared/writeLists/stateView';
+import { WatchRun } from '#vscode/shared/writeLists/watchRun';
 import { markText } from '#vscode/watch/entryRows';
-import { stateView } from '#vscode/watch/stateView';
 import { WatchModel } from '#vscode/watch/watchModel';
-import { WatchRun } from '#vscode/watch/watchRun';
 
 type Script = (options: WatchOptions) => readonly (WatchUpdate | Error)[];
 

@@ -1,23 +1,21 @@
-import type { DetailsView, FieldView, KeyAction } from '#protocol/watch';
-import { button, iconButton } from '../ui/controls';
-import { element } from '../ui/element';
-import { icons } from '../ui/icons';
-import { l10n } from '../ui/l10n';
-import { actionLabels } from './labels';
+import type { DetailsView, FieldView } from '#protocol/watch';
+import { type ButtonOptions, button, iconButton } from './controls';
+import { element } from './element';
+import { icons } from './icons';
+import { l10n } from './l10n';
 
 export interface DetailsActions {
-  readonly act: (action: KeyAction) => void;
+  readonly buttons: readonly ButtonOptions[];
+  /** Stays away from the others, so that nobody hits it instead of one of them. */
+  readonly dangerous?: ButtonOptions | undefined;
   readonly close: () => void;
 }
 
-/** Draws all details of the active event, and the actions for its key. */
+/** Draws all details of the active write, and the actions for it. */
 export function drawDetails(
   details: DetailsView,
-  isWritable: boolean,
-  { act, close }: DetailsActions,
+  { buttons, dangerous, close }: DetailsActions,
 ): readonly HTMLElement[] {
-  const keyButton = (action: KeyAction, isPrimary = false) =>
-    button({ label: actionLabels[action], isPrimary, onClick: () => act(action) });
   return [
     element(
       'div',
@@ -35,14 +33,8 @@ export function drawDetails(
     element(
       'div',
       { class: 'details-actions' },
-      keyButton('compare', true),
-      keyButton('compareWithNow'),
-      keyButton('open'),
-      keyButton('reveal'),
-      keyButton('copyKey'),
-      keyButton(details.isPinned ? 'unpin' : 'pin'),
-      // Away from the others, so that nobody hits it instead of one of them.
-      isWritable && element('span', { class: 'details-danger' }, keyButton('delete')),
+      ...buttons.map(button),
+      dangerous && element('span', { class: 'details-danger' }, button(dangerous)),
     ),
     element('p', { class: 'details-summary', text: details.summary, hidden: details.summary === '' }),
     ...drawFields(details),

@@ -4,10 +4,8 @@ import { EtcdscopeError, hasCode } from '#core/base/errors';
 import type { KeyRange } from '#core/base/keyRange';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { HistoryMark } from '#core/etcd/historyMark';
-import type { WatchUpdate } from '#core/etcd/watchKeys';
+import type { WatchEvent, WatchUpdate } from '#core/etcd/watchKeys';
 import { minCostlyRevisions } from '#core/keyspace/replayLimits';
-import type { Mark } from './listEntry';
-import type { WatchModel } from './watchModel';
 
 /**
  * The start of a watch: the current revision, a given revision, the oldest available revision, or the revision after
@@ -34,9 +32,30 @@ export type WatchSource = Pick<EtcdReader, 'watch' | 'continues'> & {
   readonly history: Pick<EtcdReader['history'], 'known'>;
 };
 
+/** What happened between two events. */
+export type Mark =
+  | { readonly what: 'began'; readonly revision: bigint; readonly endpoint: string }
+  /** The events after the revision are replayed. With `omitsEvents`, the earlier window has also listed older ones. */
+  | { readonly what: 'reloaded'; readonly revision: bigint; readonly omitsEvents: boolean }
+  | { readonly what: 'reconnected'; readonly milliseconds: number; readonly endpoint: string }
+  /** These revisions were compacted before they could be read, so their events are unknown. */
+  | { readonly what: 'gap'; readonly from: bigint; readonly to: bigint }
+  /** The cluster was restored from a backup or replaced by a different one. Its revisions start over, with a gap before them. */
+  | { readonly what: 'replaced' }
+  | { readonly what: 'ended' };
+
+/** Receives the events and the marks of a watch. Times are in milliseconds since 1970. */
+export interface EventSink {
+  /** @param isEarlier True if the event was replayed or held up, so that `time` is only that of its arrival. */
+  addEvent(event: WatchEvent, time: number, isEarlier: boolean): void;
+  addMark(mark: Mark, time: number): void;
+  /** The revision of the oldest event that a later window should list again. */
+  readonly oldestRevision?: bigint | undefined;
+}
+
 export interface WatchRunOptions {
   readonly range: KeyRange;
-  readonly model: WatchModel;
+  readonly model: EventSink;
   /** Returns the store to watch. Connects first if necessary. */
   readonly open: () => Promise<WatchSource>;
   /** Milliseconds since 1970. */
