@@ -40,6 +40,15 @@ export const maxNamed = 100;
 interface Place {
   readonly path: ChangePath;
   readonly shape: FieldShape | undefined;
+  readonly options: MergeOptions;
+}
+
+export interface MergeOptions {
+  /**
+   * True if `mine` takes back a write. A map or a list that it lacks then only means that the write has added the first
+   * entries, so the entries that others have added stay.
+   */
+  readonly keepsLaterEntries?: boolean;
 }
 
 /**
@@ -51,10 +60,11 @@ export function mergeChanges(
   mine: JsonObject,
   theirs: JsonObject,
   definition?: JsonObject,
+  options: MergeOptions = {},
 ): MergedChanges {
   const conflicts: Conflict[] = [];
   const shape = shapeOfKind(textAt(theirs, 'apiVersion') ?? '', textAt(theirs, 'kind') ?? '', definition);
-  const object = mergeMembers(conflicts, { path: [], shape }, before, mine, theirs);
+  const object = mergeMembers(conflicts, { path: [], shape, options }, before, mine, theirs);
   return {
     object,
     conflicts: conflicts.map(({ field }) => field),
@@ -79,11 +89,14 @@ function merge(conflicts: Conflict[], place: Place, before: Value, mine: Value, 
   if (isJsonObject(mine) && isJsonObject(theirs)) {
     return mergeMembers(conflicts, place, objectAt(before), mine, theirs);
   }
-  if (isMapOfEntries(path) && [mine, theirs].every(map => map === undefined || isJsonObject(map))) {
+  const { keepsLaterEntries = false } = place.options;
+  const isMap = isMapOfEntries(path) || (keepsLaterEntries && mapsOfSettings.has(path.at(-1)));
+  if (isMap && [mine, theirs].every(map => map === undefined || isJsonObject(map))) {
     const entries = mergeMembers(conflicts, place, objectAt(before), objectAt(mine), objectAt(theirs));
     return Object.keys(entries).length > 0 ? entries : undefined;
   }
-  const merged = mergeElements(conflicts, place, before, mine, theirs);
+  const [old, own, other] = [before, mine, theirs].map(list => (keepsLaterEntries ? (list ?? []) : list));
+  const merged = mergeElements(conflicts, place, old, own, other);
   if (merged === undefined) {
     conflicts.push({ field: shownPathText(path), isRemoved: theirs === undefined });
   }
@@ -99,9 +112,12 @@ function isMapOfEntries(path: ChangePath): boolean {
   return mapsOfEntries.has(path.at(-1));
 }
 
+/** Further maps whose entries do not depend on each other, unlike the fields of a probe. */
+const mapsOfSettings: ReadonlySet<unknown> = new Set(['nodeSelector', 'limits', 'requests', 'hard', 'parameters']);
+
 function mergeMembers(
   conflicts: Conflict[],
-  { path, shape }: Place,
+  { path, shape, options }: Place,
   before: JsonObject,
   mine: JsonObject,
   theirs: JsonObject,
@@ -109,7 +125,7 @@ function mergeMembers(
   const merged: Record<string, JsonValue> = {};
   for (const name of new Set([...Object.keys(theirs), ...Object.keys(mine)])) {
     const [old, own, other] = [before, mine, theirs].map(object => childOf(object, name));
-    const value = merge(conflicts, { path: [...path, name], shape: shape?.child?.(name) }, old, own, other);
+    const value = merge(conflicts, { path: [...path, name], shape: shape?.child?.(name), options }, old, own, other);
     if (value !== undefined) {
       setProperty(merged, name, value);
     }
@@ -124,7 +140,7 @@ function mergeMembers(
  */
 function mergeElements(
   conflicts: Conflict[],
-  { path, shape }: Place,
+  { path, shape, options }: Place,
   before: Value,
   mine: Value,
   theirs: Value,
@@ -136,7 +152,7 @@ function mergeElements(
   return namesInOrder([...own.keys()], other)
     .map((name, index) => {
       const element = other.get(name) ?? own.get(name) ?? null;
-      const place = { path: [...path, nameOfElement(element, index)], shape: shape?.child?.(index) };
+      const place = { path: [...path, nameOfElement(element, index)], shape: shape?.child?.(index), options };
       return merge(conflicts, place, old.get(name), own.get(name), other.get(name));
     })
     .filter(element => element !== undefined);

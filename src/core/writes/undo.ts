@@ -17,7 +17,6 @@ import { applyReturning } from './internal/restoration/applyReturning';
 import { emptiedClaims } from './internal/restoration/claimedVolumes';
 import { replaceUids } from './internal/restoration/replaceUids';
 import { ownsClaims, takenClaims } from './internal/restoration/takenClaims';
-import { undoingFields } from './internal/undoFields';
 import type { KnownState } from './knownStates';
 import { checkHistory } from './knownStates';
 import type { FormerKey } from './restoration';
@@ -27,6 +26,7 @@ import { changeWithUids, returningChanges } from './returningChanges';
 import { settleChanges } from './settleChanges';
 import type { SparedKeys } from './sparedKeys';
 import { isSpared } from './sparedKeys';
+import { undoingFields } from './undoFields';
 import type { ValueCodec } from './valueCodec';
 import { plainCodec } from './valueCodec';
 

@@ -84,14 +84,16 @@ export async function* usableStates<T extends PastKey>(
     for (const part of batchesOf(group, readAtOnce)) {
       throwIfAborted(options.signal);
       const wanted = part.map(object => ({ key: object.key, revision: endOf(object) }));
-      for (const [index, found] of (await readFormerStates(reader, wanted, options)).entries()) {
+      const lastStates = await readFormerStates(reader, wanted, options);
+      // Each Pod and Job was marked before its deletion, and going back to before the mark takes round trips.
+      const states = await Promise.all(
+        part.map((former, index) =>
+          findUsableState(reader, former, wanted[index] as PastKey, lastStates[index], options),
+        ),
+      );
+      for (const [index, state] of states.entries()) {
         await yieldIfDue();
         const former = part[index] as T;
-        const { key, revision } = wanted[index] as PastKey;
-        const isLate = (found === undefined || found === 'compacted') && revision < former.revision;
-        const readAt = isLate ? former.revision : revision;
-        const last = isLate ? await readKeyAtRevision(reader, key, { ...options, revision: readAt }) : found;
-        const state = last && last !== 'compacted' ? await beforeDeletion(reader, last, readAt, options) : undefined;
         if (state && isNamespace(former)) {
           const { prefix, described } = places.get(former) ?? {};
           ends.set(`${prefix}/${described?.name}`, state.revision);
@@ -100,6 +102,21 @@ export async function* usableStates<T extends PastKey>(
       }
     }
   }
+}
+
+/** @param found The state of the object at the revision of `wanted`. It can have been created after that. */
+async function findUsableState(
+  reader: KeyspaceReader,
+  former: PastKey,
+  { key, revision }: PastKey,
+  found: KeyValue | undefined | 'compacted',
+  options: CallOptions,
+): Promise<UsableState<unknown>['state']> {
+  const isLate = (found === undefined || found === 'compacted') && revision < former.revision;
+  const readAt = isLate ? former.revision : revision;
+  const last = isLate ? await readKeyAtRevision(reader, key, { ...options, revision: readAt }) : found;
+  await yieldIfDue();
+  return last && last !== 'compacted' ? beforeDeletion(reader, last, readAt, options) : undefined;
 }
 
 /** Returns keys as `readPastKeys` does, however many there are. */

@@ -1,10 +1,13 @@
 /** Lines that the questions of several changes share. */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '#core/base/collections';
 import { keyText } from '#core/keyspace/keyText';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
+import type { FieldChange } from '#core/kubernetes/fieldChange';
+import { isCompanion } from '#core/kubernetes/fieldChanges';
 import { describeRegistryKey, type EtcdPrefixes, type ObjectClass, registryOfKey } from '#core/kubernetes/registryPath';
-import { changeWords } from '#report/changeWords';
+import { changeWords, fieldText } from '#report/changeWords';
 import { type ConnectionConfiguration, placeOf } from '#report/connectionConfiguration';
 import { namesOf, quoted } from '#report/keyInput';
 import { bytesText, nameText, numberText, shortened } from '#report/messageText';
@@ -131,6 +134,35 @@ export function changeLine(described: DescribedChange, [before, after]: readonly
         bytesText(after),
         bytesText(before),
       );
+}
+
+/** The maximum number of fields that a question lists, each in its own line. */
+const maxListedFields = 10;
+
+/**
+ * Returns a title and a line for each changed field. The status and the counters of an object are only counted, at the
+ * end, so that they cannot displace a field that somebody has set.
+ * @param described With the option `showsValue`.
+ */
+export function fieldLines({ change, kind }: DescribedChange, title: string): readonly string[] {
+  if (change.what !== 'fields') {
+    const hidden = l10n.t('The value is not shown, because it is long, not text, or can be secret.');
+    const isShown = change.what !== 'bytes' || change.text !== undefined;
+    return [`${title} ${isShown ? changeWords({ change, kind }) : hidden}`];
+  }
+  const isOwn = ({ path }: FieldChange) => change.isPlain || !isCompanion(path);
+  const own = change.fields.filter(isOwn);
+  const companions = change.fields.length - own.length;
+  // The status comes last, so the omitted fields belong to it if one of its fields is listed.
+  const more = Math.max(0, own.length - maxListedFields) + (companions > 0 ? 0 : change.omitted);
+  return presentItems([
+    title,
+    ...own.slice(0, maxListedFields).map(field => `• ${fieldText(field)}`),
+    more > 0 && `• ${l10n.t('and {0} more fields', numberText(more))}`,
+    companions > 0 &&
+      `• ${l10n.t('fields that Kubernetes or kubectl maintain, such as the status: {0}', numberText(companions + change.omitted))}`,
+    change.fields.length === 0 && `• ${changeWords({ change, kind })}`,
+  ]);
 }
 
 /** Returns the sentence for a write that is refused because it cannot be encrypted. */

@@ -15,7 +15,6 @@ import { describeWrite } from '../../describeWrite';
 import { revisionOfKey } from '../../keyContent';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
 import { type ChangedCluster, writableCluster } from '../../keys/shared/changedCluster';
-import { changeLine } from '../../keys/shared/changeLines';
 import { skipValidationField } from '../../keys/writeGate';
 import { collectPage } from '../../listed';
 import { nameField, namespaceFields } from '../../nameFields';
@@ -236,11 +235,7 @@ async function planOneKey(
   const change = await singleRestoration(cluster, source, state, current, {
     overwriteLeased,
     skipValidation,
-    valueLine: async after =>
-      changeLine(await describeWrite(key, current?.value, after, etcdPrefixes, context, { showsValue: true }), [
-        current?.value.length,
-        after.length,
-      ]),
+    describe: (before, after) => describeWrite(key, before, after, etcdPrefixes, context, { showsValue: true }),
   });
   return withCheck(cluster, change, wait * 1000);
 }

@@ -6,6 +6,7 @@ import { keyText } from '#core/keyspace/keyText';
 import { isLockHeldByOther } from '#core/keyspace/locks';
 import { readKey } from '#core/keyspace/readKey';
 import { decodeValue } from '#core/kubernetes/decodeValue';
+import type { DescribedChange } from '#core/kubernetes/describeChange';
 import { registryOfKey } from '#core/kubernetes/registryPath';
 import { writeIgnoringStatus } from '#core/writes/concurrentChanges';
 import { planRestoration, type RestorationPlan } from '#core/writes/restoration';
@@ -20,7 +21,7 @@ import { errorAbout } from '../../errorAbout';
 import { singleOutcome } from '../../keys/applyPlan';
 import { heldText, takenOverText, takeOver } from '../../keys/runningProcesses';
 import type { ChangedCluster } from '../../keys/shared/changedCluster';
-import { connectionLine } from '../../keys/shared/changeLines';
+import { changeLine, connectionLine, fieldLines } from '../../keys/shared/changeLines';
 import { type GateOptions, gateChange, withWarnings } from '../../keys/writeGate';
 import type { Source } from '../../source';
 import type { ListedDifference } from '../compare/differenceList';
@@ -62,8 +63,8 @@ export interface KeyRestorationOptions extends GateOptions {
   readonly isRetry?: boolean;
   /** True to write the key even if it now has a different lease. */
   readonly overwriteLeased?: boolean | undefined;
-  /** Returns a line about the value that will be written. */
-  readonly valueLine?: (value: Uint8Array) => string | Promise<string>;
+  /** Describes the difference between two stored values of the key, with the option `showsValue`. */
+  readonly describe: (before: Uint8Array | undefined, after: Uint8Array) => Promise<DescribedChange>;
 }
 
 /**
@@ -75,10 +76,10 @@ export async function singleRestoration(
   source: Source,
   state: FormerState,
   current: KeyValue | undefined,
-  options: KeyRestorationOptions = {},
+  options: KeyRestorationOptions,
 ): Promise<ClusterChange<RestorationOutcome>> {
   const { keyValue: former, difference } = state;
-  const { isRetry = false, overwriteLeased = false, valueLine } = options;
+  const { isRetry = false, overwriteLeased = false, describe } = options;
   const { atRest, configuration, store } = cluster;
   const { key, leftRevision } = difference;
   const { from, to } = sidesOf(cluster, source);
@@ -128,10 +129,11 @@ export async function singleRestoration(
         isOther && l10n.t('⚠ THIS VALUE IS FROM A DIFFERENT CLUSTER.'),
         ...corruption,
         ...doubtLines([difference]),
+        ...(current ? await describeLoss(options, value, current, isOther) : []),
         connectionLine(configuration),
         sourceLine(source, leftRevision),
         stateLine(current, isRetry),
-        await valueLine?.(value),
+        !current && changeLine(await describe(undefined, value), [undefined, value.length]),
         isHeld && takenOverText([key]),
         ...restoreObstacleTexts(obstacles, store.etcdPrefixes).lines,
         ...notes,
@@ -159,6 +161,21 @@ export async function singleRestoration(
     },
   };
   return gateChange(cluster, { change, writes: [{ key, value, before: current }] }, options);
+}
+
+/** Restoring a version takes back every write since, so the question begins with what these have changed. */
+async function describeLoss(
+  { describe }: KeyRestorationOptions,
+  restored: Uint8Array,
+  current: KeyValue,
+  isOther: boolean,
+): Promise<readonly string[]> {
+  const described = await describe(current.value, restored);
+  if (isOther || described.change.what !== 'fields') {
+    const line = changeLine(described, [current.value.length, restored.length]);
+    return isOther ? [line] : [l10n.t('This discards all changes after that version.'), line];
+  }
+  return fieldLines(described, l10n.t('This discards all changes after that version:'));
 }
 
 function predictFate(plan: RestorationPlan): Restoration['fate'] {

@@ -83,7 +83,7 @@ function restore(services: Services, comparison: Comparison, keys: Keys): Promis
   const namespace = only?.kind === 'deleted' && namespaceOfKey(only.key, etcdPrefixes);
   const all = namespace ? listed.filter(({ key }) => isInNamespace(key, namespace, etcdPrefixes)) : keys;
   if (only && all.length === 1) {
-    return restoreOneKey(services, request, only, vscode.ViewColumn.Beside);
+    return restoreOneKey(services, request, only, { viewColumn: vscode.ViewColumn.Beside });
   }
   return restoreDifferences(services, comparison, all);
 }

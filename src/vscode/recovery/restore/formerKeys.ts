@@ -4,6 +4,9 @@ import * as l10n from '@vscode/l10n';
 import { knownRegistries } from '#capabilities/knownRegistries';
 import type { ComparedPart, ComparisonRequest } from '#capabilities/recovery/index';
 import { emptyBytes } from '#core/base/bytes';
+import { isRecord } from '#core/base/collections';
+import { HeldStates } from '#core/keyspace/heldStates';
+import { readKeyAtRevision } from '#core/keyspace/readKey';
 import { sharedPrefixLength, unitedSpans } from '#core/keyspace/spans';
 import { namespaceOfKey } from '#core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
@@ -13,13 +16,18 @@ import { pickWritableConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow } from '../../shared/targets/selectedRows';
+import { heldValues } from '../../shared/values/heldValues';
 import { compare, restoreDifferences } from '../compare/compare';
 import { restoreOneKey } from './restoreOneKey';
 
-/** Restores a key as it was at an earlier revision: that of a row in the history, or of the active editor. */
-export async function restoreRevision(services: Services, given: unknown): Promise<boolean> {
+/**
+ * Restores a key as it was at an earlier revision: that of a row in the history, or of the active editor.
+ * @param options With `viewColumn`, for a page that the diff must not cover.
+ */
+export async function restoreRevision(services: Services, given: unknown, options: unknown): Promise<boolean> {
   const target = givenTarget(given);
   if (target?.revision === undefined) {
     void showInformationMessage(l10n.t('Open an earlier revision of a key first.'));
@@ -33,8 +41,27 @@ export async function restoreRevision(services: Services, given: unknown): Promi
   if (!to) {
     return false;
   }
-  const request = { left: { connectionId, revision }, right: { connectionId: to.configuration.id }, prefix: key };
-  return restoreOneKey(services, request, { kind: 'changed', key, leftRevision: revision, rightRevision: 0n });
+  const held = await holdIfCompacted(services, target, revision);
+  const request = { left: { connectionId, revision }, right: { connectionId: to.configuration.id }, prefix: key, held };
+  const viewColumn = isRecord(options) && typeof options.viewColumn === 'number' ? options.viewColumn : undefined;
+  return restoreOneKey(
+    services,
+    request,
+    { kind: 'changed', key, leftRevision: revision, rightRevision: 0n },
+    { viewColumn },
+  );
+}
+
+/** History and Watch keep the values that they have read, also after etcd has compacted them. */
+async function holdIfCompacted({ connections }: Services, target: KeyTarget, revision: bigint) {
+  const keyValue = heldValues.find(target, revision);
+  const reader = keyValue && (await connections.reader(target.connectionId));
+  if (!reader || (await readKeyAtRevision(reader, target.key, { revision, keysOnly: true })) !== 'compacted') {
+    return undefined;
+  }
+  const held = new HeldStates(Number.POSITIVE_INFINITY);
+  held.add(keyValue, revision);
+  return held;
 }
 
 /** Restores the selected rows of a tree that shows former keys, after comparing them with the current ones. */

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
+import { describeWrite } from '#capabilities/describeWrite';
+import { decrypting } from '#capabilities/encryption/shared/decrypting';
 import { errorAbout } from '#capabilities/errorAbout';
-import { changeLine } from '#capabilities/keys/shared/changeLines';
 import {
   adoptPrefixes,
   type ComparisonRequest,
@@ -10,7 +11,12 @@ import {
   singleRestoration,
 } from '#capabilities/recovery/index';
 import { withHeldStates } from '#capabilities/source';
+import { presentItems } from '#core/base/collections';
+import type { KeyValue } from '#core/base/keyValue';
 import { differenceOf } from '#core/keyspace/compareKeyspaces';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { hasSecretInThread } from '#core/kubernetes/textThread';
 import { commands } from '#manifest/commands';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';
@@ -22,11 +28,17 @@ import { closeDifference, openDifference } from '../compare/openDifference';
 import { followRestoration } from './restoreCheck';
 import { restoreManyKeys } from './restoreManyKeys';
 
+interface RestoreOptions {
+  /** For the diff, if it must not cover the page that asks. */
+  readonly viewColumn?: vscode.ViewColumn | undefined;
+  /** The first lines of the question. */
+  readonly intro?: readonly string[];
+}
+
 /**
- * Restores a key from the left side to the right side, after showing a diff and asking for confirmation. The
+ * Restores a key from the left side to the right side, after asking for confirmation, with a diff unless it has a secret. The
  * transaction expects the value that was shown, so that a change in the meantime is not overwritten. Returns true if
  * the key was written.
- * @param viewColumn For the diff, if it must not cover the page that asks.
  * @throws EtcdscopeError `store.readOnly` before the user is asked; `key.notFound` if the left side does not have the
  * key.
  */
@@ -34,11 +46,11 @@ export async function restoreOneKey(
   services: Services,
   request: ComparisonRequest,
   difference: ListedDifference,
-  viewColumn?: vscode.ViewColumn,
+  options: RestoreOptions = {},
 ): Promise<boolean> {
   const target: KeyTarget = { connectionId: request.right.connectionId, key: difference.key };
   try {
-    return await showAndRestore(services, request, difference, target, viewColumn);
+    return await showAndRestore(services, request, difference, target, options);
   } catch (error) {
     throw errorAbout(error, target);
   }
@@ -49,7 +61,7 @@ async function showAndRestore(
   request: ComparisonRequest,
   listed: ListedDifference,
   target: KeyTarget,
-  viewColumn: vscode.ViewColumn | undefined,
+  { viewColumn, intro }: RestoreOptions,
 ): Promise<boolean> {
   const { key } = target;
   const cluster = await clusterToChange(services, target.connectionId, [{ key }]);
@@ -65,16 +77,19 @@ async function showAndRestore(
     await restoreManyKeys(services, { ...request, prefix: content.prefix }, content, cluster.generation);
     return true;
   }
-  const describeChange = await loadDescribeChange(cluster.etcdPrefixes);
+  const { etcdPrefixes } = cluster;
+  const context = { decrypt: decrypting(services, target.connectionId, undefined) };
+  const describeChange = await loadDescribeChange(etcdPrefixes);
+  const describe = async (before: Uint8Array | undefined, after: Uint8Array) =>
+    [before, after].some(value => value && isEncryptedAtRest(value))
+      ? describeWrite(key, before, after, etcdPrefixes, context)
+      : describeChange({ key, before, after }, etcdPrefixes, { showsValue: true });
   return untilUnchanged(async isRetry => {
     const { keyValues, revision: now } = await cluster.store.range({ key });
     const [current] = keyValues;
-    const valueLine = (after: Uint8Array) =>
-      changeLine(describeChange({ key, before: current?.value, after }, cluster.etcdPrefixes, { showsValue: true }), [
-        current?.value.length,
-        after.length,
-      ]);
-    const change = await singleRestoration(cluster, source, former, current, { isRetry, valueLine });
+    const change = await singleRestoration(cluster, source, former, current, { isRetry, describe });
+    // The question hides secrets, so no editor may show them behind it or after it.
+    const opensEditors = !request.held && !(await haveSecret(presentItems([current, former.keyValue]), etcdPrefixes));
     if (!change.apply) {
       services.keyChanges.fire(target);
     }
@@ -88,21 +103,27 @@ async function showAndRestore(
     const restoration = { ...request, left: request.right, right: request.left };
     const opened =
       change.apply &&
-      !request.held &&
+      opensEditors &&
       (await openDifference(services, restoration, shown, { preserveFocus: true, viewColumn }));
     const afterWrite = async () => {
       if (opened) {
         await closeDifference(opened);
       }
       // The diff has replaced the editor from which the key was restored, if that was a preview.
-      if (!request.held && !viewColumn) {
+      if (opensEditors && !viewColumn) {
         await vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true });
       }
     };
-    const outcome = await confirmAndApply(services, cluster, change, { afterWrite });
+    const outcome = await confirmAndApply(services, cluster, change, { afterWrite, intro });
     if (outcome?.write) {
       void followRestoration(services, outcome.write, { newUids: outcome.restored?.uids.values() });
     }
     return outcome !== undefined;
   });
+}
+
+async function haveSecret(states: readonly KeyValue[], etcdPrefixes: EtcdPrefixes): Promise<boolean> {
+  const isSecret = async ({ key, value }: KeyValue) =>
+    isEncryptedAtRest(value) || hasSecretInThread(key, value, etcdPrefixes);
+  return (await Promise.all(states.map(isSecret))).includes(true);
 }

@@ -1,0 +1,199 @@
+/** Takes back one write of a key, and keeps what other writes have changed since. */
+
+import * as l10n from '@vscode/l10n';
+import { equalBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
+import { EtcdscopeError, throwUnless } from '#core/base/errors';
+import { formatLeaseId, type KeyValue } from '#core/base/keyValue';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { unpackValue } from '#core/kubernetes/unpackValue';
+import { kubernetesObject, writeIgnoringStatus } from '#core/writes/concurrentChanges';
+import { revertFields } from '#core/writes/undoFields';
+import { changedValue, type ValueCodec } from '#core/writes/valueCodec';
+import { expectedState } from '#core/writes/writeAttempts';
+import type { ConnectionKey } from '#report/connectionConfiguration';
+import { quoted } from '#report/keyInput';
+import { firstNames, nameText, numberText } from '#report/messageText';
+import { type ClusterChange, noChange, questionOf, refusedChange } from '../../clusterChange';
+import { describeWrite } from '../../describeWrite';
+import { valueCodec } from '../../encryption/shared/connectionCodec';
+import { decrypting } from '../../encryption/shared/decrypting';
+import { isObjectKey } from '../../values/shared/documentFormat';
+import { mergeDocument } from '../../values/shared/mergeDocument';
+import { singleOutcome } from '../applyPlan';
+import { gateChange } from '../writeGate';
+import { type ChangedCluster, objectReader, undoLine } from './changedCluster';
+import { bypassLine, connectionLine, fieldLines } from './changeLines';
+
+/** A write that has replaced one value of a key with a different one. The values are as they were stored. */
+export interface PastWrite {
+  readonly key: Uint8Array;
+  readonly revision: bigint;
+  readonly before: Uint8Array;
+  readonly after: Uint8Array;
+  /** The leases of the key before and after the write; 0n for none. */
+  readonly leases?: readonly [before: bigint, after: bigint];
+}
+
+interface RevertedValue {
+  /** What to store. The same array as the current value if nothing is left to take back. */
+  readonly value: Uint8Array;
+  /** The fields of the write that have been changed again since. */
+  readonly conflicts: readonly string[];
+  /** True if the later changes cannot be separated from the write, so that `value` has none of them. */
+  readonly discardsAll?: boolean;
+}
+
+const maxNamedConflicts = 5;
+
+/**
+ * Returns the change that takes back a write. If the fields of the write have been changed again, its question says so
+ * first. Its `apply` throws `key.conflict` if more than a status has changed since `current`.
+ * @param current The state of the key now; undefined if it does not exist.
+ * @throws EtcdscopeError what reading, decrypting and encrypting throw.
+ */
+export async function revertWrite(
+  cluster: ChangedCluster,
+  write: PastWrite,
+  current: KeyValue | undefined,
+): Promise<ClusterChange> {
+  const { configuration, etcdPrefixes } = cluster;
+  const { key } = write;
+  if (!current || current.createRevision > write.revision) {
+    const reason = current
+      ? l10n.t('Nothing was written: {0} was deleted and created again since this change.', quoted(key))
+      : l10n.t('Nothing was written: {0} was deleted since this change.', quoted(key));
+    return refusedChange(reason, l10n.t('To bring back an earlier value, choose Restore This Version.'));
+  }
+  const codec = valueCodec(cluster, configuration.id);
+  const reverted = await revertValue(cluster, codec, write, current);
+  const { lease, leaseLine } = await revertLease(cluster, write, current);
+  if (equalBytes(reverted.value, current.value) && lease === undefined) {
+    const sentence = l10n.t('Nothing of this change is left to revert in {0}. Nothing was written.', quoted(key));
+    return noChange(presentItems([sentence, leaseLine]).join(' '));
+  }
+  const context = { decrypt: decrypting(cluster, configuration.id, undefined) };
+  const described = await describeWrite(key, current.value, reverted.value, etcdPrefixes, context, {
+    showsValue: true,
+  });
+  const warning = describeConflict(reverted);
+  const revision = numberText(write.revision);
+  const title = l10n.t('To take back the write of revision {0}, this changes:', revision);
+  const change: ClusterChange = {
+    effects: [{ action: 'overwrite', key }],
+    ...questionOf(configuration, {
+      question: warning
+        ? l10n.t('Revert the change to {0}, and overwrite later changes?', quoted(key))
+        : l10n.t('Revert the change to {0}?', quoted(key)),
+      confirmLabel: warning ? l10n.t('Revert and Overwrite') : l10n.t('Revert Change'),
+      lines: [
+        warning,
+        ...(described.change.what === 'same' ? [] : fieldLines(described, title)),
+        leaseLine,
+        !warning && current.modRevision > write.revision && l10n.t('All later changes stay.'),
+        connectionLine(configuration),
+        bypassLine([write], etcdPrefixes),
+        undoLine(cluster, 'memory'),
+      ],
+      extent: { existingKeys: 1 },
+    }),
+    apply: async ({ writer }) => {
+      const store = await writer(cluster);
+      const written = await writeIgnoringStatus(objectReader(cluster, store), current, async state => {
+        // The new status must stay too.
+        const { value, conflicts } = state === current ? reverted : await revertValue(cluster, codec, write, state);
+        if (conflicts.length > reverted.conflicts.length) {
+          throw new EtcdscopeError('key.conflict');
+        }
+        return { ...(await store.put(key, value, { ...expectedState(state), lease })), value };
+      });
+      return singleOutcome(
+        cluster,
+        key,
+        written,
+        l10n.t('Reverted the change of revision {0} to {1}.', revision, quoted(key)),
+      );
+    },
+  };
+  return gateChange(cluster, { change, writes: [{ key, value: reverted.value, before: current }] });
+}
+
+/** Returns the lease that the key gets back, if the write has changed it and no later write has. 0n is none. */
+async function revertLease(
+  { store }: ChangedCluster,
+  { leases: [before, after] = [0n, 0n] }: PastWrite,
+  current: KeyValue,
+): Promise<{ readonly lease?: bigint; readonly leaseLine?: string }> {
+  if (before === after || current.lease !== after) {
+    return {};
+  }
+  if (before === 0n) {
+    return { lease: 0n, leaseLine: l10n.t('The key loses the lease that this write gave it, and no longer expires.') };
+  }
+  const id = formatLeaseId(before);
+  return (await store.leases.read(before))
+    ? { lease: before, leaseLine: l10n.t('⚠ The key gets its lease {0} back, and is DELETED when that expires.', id) }
+    : { leaseLine: l10n.t('The key cannot get its lease {0} back, because that has ended.', id) };
+}
+
+function describeConflict({ conflicts, discardsAll }: RevertedValue): string | undefined {
+  if (discardsAll) {
+    return l10n.t(
+      '⚠ The value has been changed since, and the changes cannot be separated. ALL later changes are lost.',
+    );
+  }
+  const fields = firstNames(conflicts, maxNamedConflicts, nameText);
+  return conflicts.length > 0 ? l10n.t('⚠ Changed again since, and overwritten by this: {0}.', fields) : undefined;
+}
+
+async function revertValue(
+  { configuration, etcdPrefixes }: ChangedCluster,
+  codec: ValueCodec,
+  { key, before, after }: PastWrite,
+  current: KeyValue,
+): Promise<RevertedValue> {
+  if (equalBytes(before, after)) {
+    return { value: current.value, conflicts: [] };
+  }
+  const former = await codec.plaintextOf(key, before);
+  const written = await codec.plaintextOf(key, after);
+  const now = await codec.plaintextOf(key, current.value);
+  const isUnchanged = equalBytes(written, now);
+  if ([former, now].some(isEncryptedAtRest)) {
+    return { value: before, conflicts: [], discardsAll: !isUnchanged };
+  }
+  const store = (plaintext: Uint8Array) =>
+    changedValue(codec, current, same => (equalBytes(plaintext, same) ? same : plaintext));
+  const decoded = decodeValue(key, now);
+  let merged: { readonly plaintext: Uint8Array; readonly conflicts: readonly string[] } | undefined;
+  if (kubernetesObject(decoded) && isObjectKey(key, etcdPrefixes)) {
+    merged = await revertFields(decodeValue(key, written), decodeValue(key, former), decoded);
+  } else if (!isUnchanged) {
+    merged = await mergeContents({ connectionId: configuration.id, key }, [written, former, now], etcdPrefixes);
+  }
+  if (merged) {
+    return { value: await store(merged.plaintext), conflicts: merged.conflicts };
+  }
+  return { value: await store(former), conflicts: [], discardsAll: !isUnchanged };
+}
+
+/** Merges JSON by its fields and other text by its lines, as a save does. Returns undefined for any other value. */
+async function mergeContents(
+  target: ConnectionKey,
+  [base, edited, plaintext]: readonly [written: Uint8Array, former: Uint8Array, now: Uint8Array],
+  etcdPrefixes: EtcdPrefixes,
+) {
+  const { layers } = unpackValue(plaintext);
+  const document = { target, ...(layers.length > 0 && { layers }) };
+  const merged = await mergeDocument(document, { base, edited }, { plaintext, isRecreated: false }, etcdPrefixes).catch(
+    error => void throwUnless(error, 'edit.invalid'),
+  );
+  if (!merged || 'reason' in merged) {
+    return undefined;
+  }
+  const { value, conflicts, lineConflicts } = merged;
+  const lines = presentItems([lineConflicts && l10n.t('the same lines'), ...(lineConflicts?.discarded ?? [])]);
+  return { plaintext: value, conflicts: [...conflicts, ...lines] };
+}
