@@ -66,7 +66,7 @@ export function placeText({ path, line }: FieldChange): string {
 }
 
 /** Returns a text for one changed field, such as `status.readyReplicas 2 → 3`. */
-function fieldText(field: FieldChange): string {
+export function fieldText(field: FieldChange): string {
   const { what, before, after } = field;
   const path = placeText(field);
   switch (what) {

@@ -74,10 +74,12 @@ export function actionText({ cause, times = 1, duration }: Described): string {
       if (cause.existsAgain && cause.isVague) {
         return l10n.t('{subject} exists after a request to delete it: it is back, or that was a dry run', words);
       }
-      if (cause.end && !cause.existsAgain) {
-        return cause.end === 'leaseAlive'
-          ? l10n.t('{subject} was deleted by a client; its lease {lease} still lives', words)
-          : l10n.t('{subject} was deleted by a client, not by its lease {lease}', words);
+      if (cause.end) {
+        const deleted =
+          cause.end === 'leaseAlive'
+            ? l10n.t('{subject} was deleted by a client; its lease {lease} still lives', words)
+            : l10n.t('{subject} was deleted by a client, not by its lease {lease}', words);
+        return cause.existsAgain ? l10n.t('{0}, and the key exists again', deleted) : deleted;
       }
       return cause.existsAgain
         ? l10n.t('{subject} was deleted, and exists again', words)
@@ -140,7 +142,7 @@ export function actionText({ cause, times = 1, duration }: Described): string {
 
 /** Returns what is or was wrong, such as `Deployment shop/web: 2 Pods not ready (ImagePullBackOff)`. */
 export function objectProblemText(problem: TimelineProblem): string {
-  const { object, symptom, pods: count, reason, image, isOver } = problem;
+  const { object, symptom, pods: count, reason, image, memoryLimit, isOver } = problem;
   const pods = count > 0 ? `${numberText(count)} ${kindText('Pod', count)}` : kindText('Pod', 2);
   const texts: Partial<Record<TimelineProblem['symptom'], () => string>> = {
     // Between two crashes, a Pod can be ready.
@@ -164,6 +166,7 @@ export function objectProblemText(problem: TimelineProblem): string {
   const isEvent = symptom === 'preempted' || symptom === 'evicted';
   const notes = presentItems([
     reason && !/^(Unschedulable|Pending|Preempt.*|Evicted)$/.test(reason) ? reason : undefined,
+    memoryLimit !== undefined && l10n.t('memory limit {0}', memoryLimit),
     isOver && !isEvent && l10n.t('has ended'),
   ]);
   const text = `${objectText(object)}: ${texts[symptom]?.() ?? l10n.t('{0} not ready', pods)}`;

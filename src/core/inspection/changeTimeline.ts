@@ -169,6 +169,8 @@ export interface TimelineProblem {
   readonly image?: string | undefined;
   /** Of a Service that has no endpoint now, as for `kubectl -l`. */
   readonly selector?: string | undefined;
+  /** The limit of a container that was killed for memory, such as `64Mi`. */
+  readonly memoryLimit?: string | undefined;
   /** When it began, in milliseconds since 1970. */
   readonly time?: number | undefined;
   readonly isOver: boolean;

@@ -3,6 +3,7 @@
  * (`timelineFacts.ts`). Then the objects around each problem are read (`dependencies.ts`), and a table of rules finds
  * the changes among them that can explain it (`ranking.ts`).
  */
+
 import { equalBytes } from '../base/bytes';
 import { groupBy } from '../base/collections';
 import { mapAtOnce } from '../base/concurrency';
@@ -21,7 +22,14 @@ import type { Change } from './internal/whatChanged/change';
 import { rateRisk } from './internal/whatChanged/changeRisk';
 import type { Dependent } from './internal/whatChanged/dependencies';
 import { readDependencies } from './internal/whatChanged/dependencies';
-import { findUnpulledImage, listGoverning, readFocus, readNodes, readServices } from './internal/whatChanged/focus';
+import {
+  findExceededLimit,
+  findUnpulledImage,
+  listGoverning,
+  readFocus,
+  readNodes,
+  readServices,
+} from './internal/whatChanged/focus';
 import type { FollowedProblem } from './internal/whatChanged/linkedNamespaces';
 import { canAffectOthers, findLinkedNamespaces } from './internal/whatChanged/linkedNamespaces';
 import { markUsers } from './internal/whatChanged/markUsers';
@@ -236,7 +244,12 @@ async function explain(source: WriteHistory, options: TimelineOptions): Promise<
 async function markExisting({ until }: TimelineFacts, objects: ObjectReader, all: readonly Pick<Change, 'cause'>[]) {
   const deletions = all.filter(({ cause }) => cause.action === 'deleted');
   await mapAtOnce(deletions, objectsAtOnce, async ({ cause }) => {
-    const now = await objects.read({ key: cause.key, revision: until }, fieldsFor.metadata);
+    const sample = { key: cause.key, revision: until };
+    if (!cause.object) {
+      cause.existsAgain = (await objects.keyValue(sample)) !== undefined;
+      return;
+    }
+    const now = await objects.read(sample, fieldsFor.metadata);
     cause.existsAgain = now === undefined ? undefined : now !== null && !textAt(now, 'metadata', 'deletionTimestamp');
   });
 }
@@ -384,6 +397,7 @@ function describeProblem(problem: Dependent): TimelineProblem {
     reason,
     message,
     selector: selector.slice(0, maxName) || undefined,
+    memoryLimit: symptom === 'memory' ? findExceededLimit(state) : undefined,
     time: start.time,
     isOver: end !== undefined,
   };

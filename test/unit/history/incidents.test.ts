@@ -40,7 +40,7 @@ const incidents: Readonly<Record<string, readonly [string, string, RegExp]>> = {
   'memory-late.db.gz': [
     '28T03:47:22',
     'deployments/payments/payments-api',
-    /Likely cause of: [^,]+: 3 Pods crashing \(OOMKilled\)\n/,
+    /Likely cause of: [^,]+: 3 Pods crashing \(OOMKilled, memory limit 384Mi\)\n/,
   ],
   'class-deleted.db.gz': ['27T12:44:28', 'storageclasses/io2-fast', /no volume \(ProvisioningFailed\)/],
   'autoscaler.db.gz': ['27T12:45:32', 'horizontalpodautoscalers/search/query', /maxReplicas 12 → 1/],
@@ -174,7 +174,7 @@ describe('the cause of a recorded incident @slow', function () {
         [['configmaps/kube-system/coredns'], true],
       );
       const healthy = await why('/registry/deployments/monitoring/grafana');
-      assert.match(textOf(healthy), /no trouble with Deployment monitoring\/grafana/);
+      assert.match(textOf(healthy), /Deployment monitoring\/grafana is healthy/);
       assert.equal(whyCapability.fails?.(healthy), false);
       await assert.rejects(
         why('svc/login -n monitoring'),
@@ -269,7 +269,7 @@ describe('the cause of a recorded incident @slow', function () {
   it('is not in a red headline once it has ended, and a restored Service is no problem', () =>
     withSource(pathOf('service-restored.db.gz'), async source => {
       const timeline = await runToResult(whyCapability, source, { key: '/registry/deployments/shop/web' });
-      assert.match(whyCapability.report(timeline).verdict.sentence, /shows no trouble now, but the control plane/);
+      assert.match(whyCapability.report(timeline).verdict.sentence, /is healthy, but the control plane/);
       const [ended = assert.fail()] = timeline.problems;
       const problems = [ended, { ...ended, symptom: 'warning', reason: 'Continues', isOver: false } as const];
       assert.match(whyCapability.report({ ...timeline, problems }).verdict.sentence, /warnings \(Continues\)$/);

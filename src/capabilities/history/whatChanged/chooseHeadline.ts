@@ -87,7 +87,8 @@ export function isLoss({ cause: { action, object }, effects }: TimelineLine): bo
 export function chooseLevel(line: TimelineLine): Level {
   const { role, cause } = line;
   const isSerious =
-    isLoss(line) || (isAlarmingChange({ cause, size: 0, times: Number.POSITIVE_INFINITY }) && !cause.existsAgain);
+    (isLoss(line) && (!cause.existsAgain || cause.object !== undefined)) ||
+    (isAlarmingChange({ cause, size: 0, times: Number.POSITIVE_INFINITY }) && !cause.existsAgain);
   return role === 'likely' || role === 'possible' || isSerious ? 'warning' : 'information';
 }
 

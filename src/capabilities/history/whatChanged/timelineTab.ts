@@ -2,6 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
 import type { TimelineLine, TimelineWrite } from '#core/inspection/changeTimeline';
 import { keyText } from '#core/keyspace/keyText';
 import { buildTable } from '#report/buildTable';
@@ -12,7 +13,6 @@ import { causeText, effectTexts } from '#report/whatChangedTexts';
 import type { Medium } from '../../capability';
 import { localTime } from '../../timeSpanTexts';
 import { type JournalEntry, journalSection } from '../shared/journal';
-import { writeButtons } from '../writeButtons';
 import { hasMomentBefore, type Timeline, type TimelineButton, whatChangedView, wholeTimeline } from './whatChangedView';
 
 /** The number of lines after Show More Lines. */
@@ -30,6 +30,7 @@ export function timelineReport(timeline: Timeline, medium?: Medium): ReportView<
   const tasks = listTasks(timeline);
   return {
     ...view,
+    title: timeline.focus === undefined ? l10n.t('Why') : view.title,
     facts: [...view.facts, zoneText()],
     verdictActions: offeredActions([timeline.logCopy, 'fetchLog', l10n.t('Fetch Write-Ahead Log…')]),
     sections: tasks.length > 0 ? [...view.sections, { title: l10n.t('More'), tasks }] : view.sections,
@@ -60,7 +61,7 @@ function listTasks(timeline: Timeline): readonly ReportAction<TimelineButton>[] 
     tasks.push(showMoreLines());
   }
   if (filters.length > 0) {
-    tasks.push({ id: 'showHistory', label: l10n.t('Show Changes of All Keys') });
+    tasks.push({ id: 'whatChanged', label: l10n.t('Check All Keys') });
   }
   if (lines.some(({ cause }) => cause.object) && !hasAuditLog) {
     tasks.push({ id: 'openAuditLog', label: l10n.t('Open Audit Log…') });
@@ -85,7 +86,7 @@ function lineActions(timeline: Timeline, line: TimelineLine): readonly ReportAct
   const actions: ReportAction<TimelineButton>[] = [];
   if (own?.action === 'deleted' && (writes > 1 || !cause.object || cause.existsAgain) && !timeline.isDifference) {
     // The filter Deleted knows what was deleted with the key, and whether it exists again.
-    actions.push(...offerForWrite(timeline, own).filter(({ id }) => id !== 'restorePrevious'));
+    actions.push(...offerForWrite(timeline, own).filter(({ id }) => id !== 'restoreDeleted'));
     actions.push({ id: 'showDeletedKeys', label: l10n.t('Restore…'), isLink: true });
   } else if (own) {
     actions.push(...offerForWrite(timeline, own));
@@ -97,13 +98,27 @@ function lineActions(timeline: Timeline, line: TimelineLine): readonly ReportAct
   return actions;
 }
 
-function offerForWrite({ isDifference }: Timeline, write: TimelineWrite): readonly ReportAction<TimelineButton>[] {
-  const buttons = writeButtons(write, {
-    isDeletion: write.action === 'deleted',
-    hasPrevious: write.action !== 'created',
-  });
+function offerForWrite(
+  { isDifference, files }: Timeline,
+  write: TimelineWrite,
+): readonly ReportAction<TimelineButton>[] {
+  const link = { isLink: true, [about]: write };
+  const isDeletion = write.action === 'deleted';
+  const compare = {
+    ...link,
+    id: 'compareWrite',
+    label: write.action === 'created' ? l10n.t('Open') : l10n.t('Compare'),
+  } as const;
   // Two states have no revisions between them.
-  return isDifference ? buttons.filter(({ id }) => id === 'compareWrite') : buttons;
+  if (isDifference) {
+    return [compare];
+  }
+  return presentItems<ReportAction<TimelineButton>>([
+    compare,
+    { ...link, id: 'browseWrite', label: isDeletion ? l10n.t('Browse Before') : l10n.t('Browse Here') },
+    isDeletion && { ...link, id: 'restoreDeleted', label: l10n.t('Restore…') },
+    !isDeletion && files.length === 0 && { ...link, id: 'revertWrite', label: l10n.t('Revert This Change…') },
+  ]);
 }
 
 /** Returns the parts of a report that show the writes of one line instead of all lines. */
@@ -138,7 +153,7 @@ export interface Outage {
 
 export function outageView({ sentence, journal }: Outage, name: string): ReportView {
   return {
-    title: l10n.t('History'),
+    title: l10n.t('Why'),
     facts: [name, zoneText()],
     verdict: { level: 'bad', sentence: l10n.t('The writes of the cluster cannot be read'), detail: sentence },
     sections: [journalSection(journal, localTime)],

@@ -26,7 +26,6 @@ import { beforeThisSections } from '../../backups/shared/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcTimeText } from '../../timeSpanTexts';
 import { type JournalEntry, journalSection } from '../shared/journal';
-import type { WriteButton } from '../writeButtons';
 import { chooseHeadline, chooseLevel, type Headline, isLoss, isSame } from './chooseHeadline';
 
 export interface Timeline extends ChangeTimeline, Waiting {
@@ -74,7 +73,7 @@ export type TimelineButton =
   | PlainButton<'filter' | 'chooseSpan' | 'openAuditLog' | 'fetchLog' | 'showAllLines'>
   | ButtonAbout<'showWrites' | 'rebuildBefore', TimelineLine>
   | ButtonAbout<'openChanged', { readonly key: Uint8Array; readonly revision: bigint }>
-  | WriteButton<TimelineWrite>;
+  | ButtonAbout<'compareWrite' | 'browseWrite' | 'revertWrite' | 'restoreDeleted', TimelineWrite>;
 
 interface TimelineViewOptions {
   readonly timeText?: (time: number) => string;
@@ -94,7 +93,7 @@ const maxNamedNamespaces = 10;
 const maxKeyBytes = 1000;
 
 export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = {}): ReportView<TimelineButton> {
-  const { source, earlier, lines, problems, omittedProblems, folded, since, until, filters, focus } = timeline;
+  const { source, earlier, lines, problems, omittedProblems, folded, since, until, filters } = timeline;
   const header = sourceHeader({ ...earlier, ...source });
   const advice = l10n.t(
     'With a prefix, only the history is read. Filter by namespace or resource to also search what objects record.',
@@ -132,7 +131,7 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
     lines.length > 0 && { title: l10n.t('How to Read This'), isFolded: true, text: [readingTexts(timeline).join(' ')] },
   ];
   return {
-    title: focus === undefined ? l10n.t('What Changed') : l10n.t('Why Is This Unhealthy?'),
+    title: chooseTitle(timeline),
     facts: presentItems([
       ...(earlier
         ? [`${atRevision(earlier.name, since)} → ${atRevision(source.name, until)}`]
@@ -150,6 +149,13 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
     sections: sections.filter(section => section !== false),
     actions: [],
   };
+}
+
+function chooseTitle({ focus, problems }: Timeline): string {
+  if (focus === undefined) {
+    return l10n.t('What Changed');
+  }
+  return problems.some(({ isOver }) => !isOver) ? l10n.t('Why Is This Unhealthy?') : l10n.t('Why');
 }
 
 /** The maximum number of lines before which a report offers to rebuild the cluster. */
@@ -228,18 +234,27 @@ function decideVerdict(timeline: Timeline): ReportView['verdict'] {
 }
 
 /** The answer about one object begins with that object, here and in {@link describeWorstProblem}. */
-function describeAlarmingLine({ focus }: Timeline, line: TimelineLine): string {
+function describeAlarmingLine({ focus, focusState }: Timeline, line: TimelineLine): string {
   const change = briefText(line);
   if (focus === undefined) {
     return change;
   }
+  if (focusState) {
+    return line.cause.neededBy
+      ? l10n.t('{focus} depends on something that is gone: {change}', { focus, change })
+      : l10n.t('{focus} can have an outdated status: {change}', { focus, change });
+  }
   return line.cause.neededBy
-    ? l10n.t('{focus} depends on something that is gone: {change}', { focus, change })
-    : l10n.t('{focus} can have an outdated status: {change}', { focus, change });
+    ? l10n.t('{focus} is healthy now, but depends on something that is gone: {change}', { focus, change })
+    : l10n.t('{focus} is healthy, but its status can be outdated: {change}', { focus, change });
 }
 
-function describeWorstProblem({ focus, focusKind, isFocusReady }: Timeline, worst: TimelineProblem): string {
+function describeWorstProblem(timeline: Timeline, worst: TimelineProblem): string {
+  const { focus, focusKind, focusState, isFocusReady } = timeline;
   const problem = objectProblemText(worst);
+  if (focus !== undefined && worst.isOver && !focusState && !timeline.isFocusUnread) {
+    return l10n.t('{focus} is healthy now. Earlier: {problem}', { focus, problem });
+  }
   if (focus === undefined || focus === objectText(worst.object)) {
     return problem;
   }
@@ -402,18 +417,18 @@ function sentenceOf(timeline: Timeline): string {
     }[timeline.focusState];
   }
   if (focus !== undefined && timeline.problems.length === 0 && lines.some(({ role }) => role === 'likely')) {
-    return l10n.t('A change of {0} has probably affected other objects', focus);
+    return l10n.t('{0} is healthy, but a change of it has probably affected other objects', focus);
   }
   if (focus !== undefined && lines.some(({ cause }) => cause.trafficRisk)) {
-    return l10n.t('Kubernetes reports no trouble with {0}, but a change can block requests', focus);
+    return l10n.t('{0} is healthy, but a change can block requests', focus);
   }
   if (focus !== undefined && lines.some(({ cause }) => isStoppedController(cause))) {
-    return l10n.t('{0} shows no trouble now, but the control plane has a problem', focus);
+    return l10n.t('{0} is healthy, but the control plane has a problem', focus);
   }
   if (focus !== undefined) {
     return timeline.recordedSince === undefined
-      ? l10n.t('Kubernetes has recorded no trouble with {0}', focus)
-      : l10n.t('Kubernetes reports no trouble with {0} now', focus);
+      ? l10n.t('{0} is healthy: Kubernetes has recorded no trouble with it', focus)
+      : l10n.t('{0} is healthy: Kubernetes reports no trouble with it now', focus);
   }
   if (count > 0) {
     return count === 1 ? l10n.t('1 change was found') : l10n.t('{0} changes were found', numberText(count));

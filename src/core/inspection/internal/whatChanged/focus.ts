@@ -54,6 +54,17 @@ export function findUnpulledImage(pod: JsonObject | undefined): string | undefin
   return (afterUser < 0 ? image : `…${image?.slice(afterUser)}`)?.slice(0, maxImage);
 }
 
+/** Returns the memory limit of the first container of a Pod that was killed for memory, such as `64Mi`. */
+export function findExceededLimit(pod: JsonObject | undefined): string | undefined {
+  const statuses = ['initContainerStatuses', 'containerStatuses'].flatMap(list => objectsAt(pod, 'status', list));
+  const killed = statuses.find(each =>
+    ['state', 'lastState'].some(state => textAt(each, state, 'terminated', 'reason') === 'OOMKilled'),
+  );
+  const containers = ['initContainers', 'containers'].flatMap(list => objectsAt(pod, 'spec', list));
+  const container = killed && containers.find(({ name }) => name === killed.name);
+  return /^[\d.]{1,20}[a-z]{0,2}$/i.exec(textAt(container, 'resources', 'limits', 'memory') ?? '')?.[0];
+}
+
 /**
  * Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing
  * but its cordon.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { whatChanged } from '#core/inspection/whatChanged';
-import { trafficRiskTexts } from '#report/whatChangedTexts';
+import { objectProblemText, trafficRiskTexts } from '#report/whatChangedTexts';
 import {
   cluster,
   controller,
@@ -26,6 +26,39 @@ describe('the causes of an invented incident', () => {
       /spec\.paused.*Likely cause of: .*does not continue \(DeploymentPaused\)/,
     );
   });
+
+  const unfitting = {
+    'killed for memory': [{ waiting: { reason: 'CrashLoopBackOff' } }, /OOMKilled, memory limit 64Mi/],
+    'waiting for its image': [{ waiting: { reason: 'ImagePullBackOff' } }, /ImagePullBackOff/],
+  } as const;
+  for (const [name, [state, expected]] of Object.entries(unfitting)) {
+    it(`does not blame a missing ConfigMap for a Pod that is ${name}`, async () => {
+      const key = '/registry/pods/shop/worker';
+      const lastState = name.includes('memory') ? { terminated: { reason: 'OOMKilled', exitCode: 137 } } : {};
+      const container = { name: 'app', image: 'app:1', resources: { limits: { memory: '64Mi' } } };
+      const spec = { nodeName: 'a', containers: [container], volumes: [{ name: 'v', configMap: { name: 'gone' } }] };
+      const conditions = [{ type: 'Ready', status: 'False' }];
+      const containerStatuses = [{ name: 'app', ready: false, restartCount: 3, state, lastState }];
+      cluster.create(key, 'kubectl', { kind: 'Pod', spec });
+      cluster.edit(key, 'kubelet', pod =>
+        Object.assign(pod, { status: { phase: 'Running', conditions, containerStatuses } }),
+      );
+      cluster.wait(30);
+      const options = { since: BigInt(quiet.length + 1), registries: ['/registry'] };
+      const answers = [
+        await whatChanged(cluster, { ...options, focus: Buffer.from(key) }),
+        await whatChanged(cluster, options),
+      ];
+      for (const { problems, lines } of answers) {
+        assert.match(problems.map(objectProblemText).join(), expected);
+        const causes = lines.filter(({ role }) => role === 'likely' || role === 'possible');
+        assert.deepEqual(
+          causes.map(({ cause }) => cause.object?.kind),
+          ['Pod'],
+        );
+      }
+    });
+  }
 
   it('notes a target port that no Pod declares and a policy without rules, until they are repaired', async () => {
     const service = '/registry/services/specs/shop/web';

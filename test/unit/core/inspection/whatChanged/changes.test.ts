@@ -51,7 +51,7 @@ describe('the changes of an invented incident', () => {
     for (const focus of [web, undefined]) {
       assert.match(
         await verdictOf(focus),
-        /^warning: (\S+web depends on something that is gone: )?ConfigMap shop\/needed was deleted. Deployment shop\/web still refers/,
+        /^warning: (\S+web is healthy now, but depends on something that is gone: )?ConfigMap shop\/needed was deleted. Deployment shop\/web still refers/,
       );
     }
     for (const name of ['needed', 'scratch']) {

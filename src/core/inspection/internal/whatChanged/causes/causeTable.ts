@@ -135,11 +135,17 @@ const sections: readonly Section[] = [
   when(all, always,
     named(own, isEdited, isBeforePods, isQuoted, not(isDeniedPull)),
     named([uses], isSetting, isEdited, isQuoted),
-    named([uses], isGone, isNamed),
     named(['inNamespace'], isGone, isStillGone, (_, { symptom }) => symptom !== 'terminating'),
-    fitting([uses], either(was('missing'), both(isEdited, isNamed))),
+    fitting([uses], isEdited, isNamed),
     related(['names'], isAltered, isRestricting, isInNamespace),
     nearby(['near'], not(was('failed')))),
+  // What is gone explains only the symptoms that its absence can have. A missing ConfigMap keeps a container from
+  // starting, or makes it fail, but it neither uses memory nor keeps a Pod from being scheduled.
+  when([...reported, ...failing], always, named([uses], isGone, isNamed)),
+  when(['configuration', ...failing], always, fitting([[...reads, 'runsAs', 'refersTo']], was('missing'))),
+  when(['waiting', 'stalled', 'warning'], always, fitting([uses], was('missing'))),
+  when(['unschedulable'], always, fitting(['mounts'], not(isSetting), was('missing'))),
+  when([...notStarted, ...failing], always, follows('named', [uses], ['waiting', 'terminating', 'warning'])),
   when(reported, always,
     named(['names'], was('deleted'), not(isKind('Namespace'))),
     fitting(['names'], isEdited, isRestricting),
@@ -151,7 +157,6 @@ const sections: readonly Section[] = [
     related(own, isKind('CronJob'), isCreated),
     related(['quotes'], isImposed, setsQuotedAddress),
     related(['admittedBy'], isKind('MutatingWebhookConfiguration', 'MutatingAdmissionPolicy', 'MutatingAdmissionPolicyBinding'), isImposed, isBeforePods),
-    follows('named', [uses], ['waiting', 'terminating', 'warning']),
     follows('related', own, down)),
 
   // The kubelet: pkg/kubelet/images/types.go, container/sync_result.go, kuberuntime, eviction.
@@ -175,7 +180,7 @@ const sections: readonly Section[] = [
   when(['memory'], always,
     named(own, rollsOut(/\.resources(\.limits)?(\.memory)?$/)),
     named(['limitedBy'], setsDefaults),
-    fitting([reads], isSetting, isAltered)),
+    fitting([reads], isSetting, isEdited)),
   when([...failing, 'memory'], always,
     fitting(own, rollsOut(/\.(image$|env|args|command|volume|securityContext|initContainers|ports|readinessGates|serviceAccount|automount|dns|host|lifecycle)|Probe/)),
     fitting(own, isScaledDown, wereRunning),
