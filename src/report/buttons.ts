@@ -52,9 +52,9 @@ const tasks = [
   'showDashboard',
   'showDeletedKeys',
   'showHistory',
-  'showKeyHistory',
   'startLocalMember',
   'watch',
+  'whatChanged',
 ] as const;
 
 export type Task = (typeof tasks)[number];

@@ -277,8 +277,6 @@ export interface ReportView<Own extends Button = never> {
   readonly progress?: { readonly share?: number; readonly text: string };
   /** The steps of a long procedure, which a tab shows as a bar above the verdict. */
   readonly stages?: readonly { readonly title: string; readonly state: 'planned' | 'current' | 'done' }[];
-  /** Only in a tab: the other views of the same subject, and this one. */
-  readonly filters?: readonly (ReportAction<Own> & { readonly isChosen: boolean })[];
   /** A field above the verdict, with its placeholder as the label. */
   readonly finder?: ReportAction<Own>;
   readonly verdict: Verdict;

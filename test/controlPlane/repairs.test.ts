@@ -177,7 +177,7 @@ describe('findings and restores, with a real API server', function () {
       await run('search', 'wg', '--prefix=/registry/example.com/', '-o', 'name'),
       /mean widgets\.example\.com/,
     );
-    assert.match(await run('history', '/registry/example.com/'), /taken as one key, not as a prefix/);
+    assert.match(await run('history', '/registry/example.com/'), /changes? of the keys with the prefix/);
     assert.match(await run('search', 'k get -n wg-tests wg'), /namespace wg-tests does not exist/);
     await Promise.all([api.delete(`${widgets}/short`), api.delete(`${services}/gone`)]);
     assert.match(

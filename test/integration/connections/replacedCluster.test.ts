@@ -12,8 +12,8 @@ import { rowText } from '#test/unit/browse/treeText';
 import { KeyspaceModel } from '#vscode/browse/keyspaceModel';
 import { liveStore } from '#vscode/shared/connections/connectedSource';
 import { ConnectionManager } from '#vscode/shared/connections/connectionManager';
+import { WatchRun } from '#vscode/shared/writeLists/watchRun';
 import { WatchModel } from '#vscode/watch/watchModel';
-import { WatchRun } from '#vscode/watch/watchRun';
 
 const bytes = bytesFromText;
 const id = 'restored';

@@ -76,7 +76,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   blame: [{ key: '/registry/secrets/shop/db' }, /stringData\.password`: \(hidden\)/],
   deleted: [{}, /Nothing that was deleted since .+ is still missing/],
   changes: [{ since: '2' }, /Secret shop\/db was created[\s\S]+1 ConfigMap created/],
-  why: [{ key: '/registry/secrets/shop/db' }, /no trouble with Secret shop\/db/],
+  why: [{ key: '/registry/secrets/shop/db' }, /Secret shop\/db is healthy/],
   locks: [{}, /has no locks/],
   wal: [{}, /No keys are missing/],
   diff: [{ since: '2' }, /\b3 created(?!,)/],

@@ -12,7 +12,7 @@ import { savedText } from '#capabilities/backups/save/savedSnapshotText';
 import { statusReport } from '#capabilities/backups/status/statusReport';
 import { healthReport } from '#capabilities/health/checks/healthReportView';
 import { quorumView } from '#capabilities/health/members/quorumView';
-import { revisionRows } from '#capabilities/history/revisionRow';
+import { revisionRows } from '#capabilities/history/timeline/revisionRow';
 import { leftoverView } from '#capabilities/maintenance/leftovers/leftoverView';
 import { freeSpaceView } from '#capabilities/maintenance/operations/freeSpaceView';
 import { differentDataWarnings } from '#capabilities/maintenance/operations/stepTexts';

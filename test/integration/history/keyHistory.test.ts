@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { keyHistory } from '#capabilities/history/keyHistory';
 import { bytesFromText } from '#core/base/bytes';
 import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
 import { runCommandLine } from '#test/support/commandLine';
 import { withEtcd } from '#test/support/etcd/index';
 import { sourceOver } from '#test/support/sources';
 import { temporaryFolder } from '#test/support/temporaryFolder';
+import { readWholeTimeline } from './readWholeTimeline';
 
 const key = bytesFromText('/app/flag');
 const kubeSystem = bytesFromText('/registry/namespaces/kube-system');
@@ -95,10 +95,10 @@ describe('the history of a key in several sources', function () {
       const log = await openWriteAheadLog(folder);
       const named = (id: string) => ({ id, name: id, endpoints: [] });
       const files = [sourceOver(log, named('log'))];
-      const sources = async () =>
-        (await keyHistory(sourceOver(store, named('cluster')), key, { files })).revisions.map(
-          ({ modRevision, connectionId }) => `${modRevision} ${connectionId}`,
-        );
+      const sources = async () => {
+        const { rows } = await readWholeTimeline(sourceOver(store, named('cluster')), { key }, files);
+        return rows.map(({ written, connectionId }) => `${written.modRevision} ${connectionId}`).reverse();
+      };
       assert.deepEqual(await sources(), ['3 log', '4 log', '5 cluster']);
       await store.put(kubeSystem, namespace('two'));
       assert.deepEqual(await sources(), ['5 cluster']);

@@ -4,7 +4,8 @@ import { bytesFromText } from '#core/base/bytes';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { whatChanged } from '#core/inspection/whatChanged';
 import { textOfReport } from '#report/writers/reportText';
-import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { runCommandLine } from '#test/support/commandLine';
+import { type RunningEtcd, startEtcd, withEtcd } from '#test/support/etcd/index';
 import { runToResult } from '#test/support/runInTest';
 import { sourceOver } from '#test/support/sources';
 
@@ -58,4 +59,17 @@ describe('the timeline of a cluster', () => {
       store.close();
     }
   });
+
+  it('does not warn about deleted keys that are back', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const store = await open();
+      const putAll = () =>
+        Promise.all([...'abcdefghi'].map(name => store.put(Buffer.from(`/qa/${name}`), Buffer.from('1'))));
+      const headline = async () => (await runCommandLine(['changes', `--endpoints=${etcd.endpoints}`])).stdout;
+      await putAll();
+      await store.deletePrefix(Buffer.from('/qa/'));
+      assert.match(await headline(), /^▲ \/qa\/a was deleted$/m);
+      await putAll();
+      assert.doesNotMatch(await headline(), /▲/);
+    }));
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { readRevisionDetails } from '#capabilities/history/revisionDetails';
-import { revisionRows, type SourcedRevision } from '#capabilities/history/revisionRow';
+import { decrypting } from '#capabilities/encryption/shared/decrypting';
+import { describeRows, readRowValues } from '#capabilities/history/timeline/revisionDetails';
+import { revisionRows, type SourcedRevision } from '#capabilities/history/timeline/revisionRow';
 import { bytesFromText } from '#core/base/bytes';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { storedEvents } from '#test/support/kubernetesA';
@@ -34,7 +35,9 @@ describe('what revisions tell of their writes', () => {
   }
 
   const details = async (reader: MemoryReader, rows: ReturnType<typeof put>) => {
-    await readRevisionDetails(async () => reader, rows, sealed.atRest, new AbortController().signal, registryPrefixes);
+    await readRowValues(() => reader, rows);
+    const decrypt = decrypting(sealed, sealed.connectionId, undefined);
+    await describeRows(rows, { decrypt, etcdPrefixes: registryPrefixes });
     return rows.map(row => row.details);
   };
 

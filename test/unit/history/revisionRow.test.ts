@@ -5,8 +5,8 @@ import {
   revisionRows,
   rowWords,
   type SourcedRevision,
-} from '#capabilities/history/revisionRow';
-import { orderTimes } from '#capabilities/history/revisionRowTimes';
+} from '#capabilities/history/timeline/revisionRow';
+import { orderTimes } from '#capabilities/history/timeline/revisionRowTimes';
 import { bytesFromText } from '#core/base/bytes';
 import type { KeyRevision } from '#core/keyspace/liveHistory';
 

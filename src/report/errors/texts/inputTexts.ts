@@ -144,6 +144,8 @@ export function inputTexts(): ErrorTexts<'input'> {
             );
           case 'directory':
             return l10n.t("'{0}' names all objects of a type. Add the name of one, as in deploy/web.", name);
+          case 'keyAndPrefix':
+            return l10n.t("Give either '{0}' or a prefix, not both.", name);
           case 'withoutPrefix':
             return l10n.t("'{0}' names all objects of a type. Add the name of one, or --prefix for all.", name);
           case 'selector':

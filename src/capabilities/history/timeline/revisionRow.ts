@@ -1,25 +1,42 @@
 import * as l10n from '@vscode/l10n';
-import { formatLeaseId } from '#core/base/keyValue';
+import { presentItems } from '#core/base/collections';
+import { formatLeaseId, type KeyValue } from '#core/base/keyValue';
+import type { KeyEnd } from '#core/keyspace/deletedKeys';
 import type { KeyRevision } from '#core/keyspace/liveHistory';
 import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
+import type { HistoryWrite } from '#core/keyspace/writeHistory';
 import type { AuditUser } from '#core/kubernetes/auditLog';
 import type { ValueChange } from '#core/kubernetes/describeChange';
 import type { FieldChange } from '#core/kubernetes/fieldChange';
 import { isCompanion } from '#core/kubernetes/fieldChanges';
 import type { WriteOrigin } from '#core/kubernetes/writeOrigin';
-import { changeWords, withoutCompanions } from '#report/changeWords';
+import { changeWords, unreadText, userWords, withoutCompanions, writerWords } from '#report/changeWords';
 import type { ConnectionKey } from '#report/connectionConfiguration';
+import { keyEndText } from '#report/keyEndText';
+import { nameText } from '#report/messageText';
 
 /** What the value of a revision shows about its write. */
 export interface RevisionDetails {
-  /** Size of the value in bytes. */
-  readonly size: number;
+  /** Size of the value in bytes. Absent for a deletion. */
+  readonly size?: number;
   /** What the write changed. Absent if the previous value cannot be read. */
   readonly change?: ValueChange;
   /** The kind of a Kubernetes object. */
   readonly kind?: string;
   /** Who wrote a Kubernetes object, as far as the value and the previous one show it. */
   readonly origin?: WriteOrigin;
+}
+
+/** What ties the write of a Kubernetes object to other writes. */
+export interface WriteLinks {
+  readonly uid: string | undefined;
+  /** The uid of the object that controls this one, such as the ReplicaSet of a Pod. */
+  readonly controllerUid: string | undefined;
+  /** True if the deletion of the object had been requested before this write. */
+  readonly wasTerminating: boolean;
+  readonly isDeletionRequest: boolean;
+  /** True if Kubernetes derives the object from others, or is cleaning it up. */
+  readonly isHousekeeping: boolean;
 }
 
 /**
@@ -42,12 +59,23 @@ export interface RevisionRow extends ConnectionKey {
   readonly lacksCreation?: true;
   /** True for a creation whose recorded time nothing confirms. Added with the times. */
   canBeRestore?: boolean;
-  /** Added by `readRevisionDetails`. */
+  /** The lease that the key had before; 0n for none. */
+  readonly leaseBefore: bigint;
+  /** When a watch has received the write, in milliseconds since 1970. Absent for a write from the history. */
+  readonly arrivedAt?: number | undefined;
+  /** The values as they are stored. Undefined if there is none, and if it was not read or not kept. */
+  before?: Uint8Array | undefined;
+  after?: Uint8Array | undefined;
+  /** Added by `describeRows`, like the next two. */
   details?: RevisionDetails | undefined;
-  /** When it was written, if that is known and the value does not show it. Added with the details. */
+  links?: WriteLinks | undefined;
+  /** The reason and the message of a Kubernetes Event. */
+  message?: string | undefined;
+  /** When it was written, if that is known and the value does not show it. Added by `annotateRows`, like the next two. */
   time?: RevisionTimeSpan | undefined;
-  /** Added with the details, if there is an audit log. */
   user?: AuditUser | undefined;
+  /** Present for the deletion of a key that had a lease. */
+  end?: KeyEnd | undefined;
 }
 
 /** Returns the rows of a history, newest first. */
@@ -60,9 +88,61 @@ export function revisionRows(
     const previous = before?.type === 'put' && !before.isValueMissing ? before : undefined;
     const { connectionId, readRevision: revision } = written;
     const lacksCreation = before?.type === 'delete' && written.version > 1n;
-    return { connectionId, subjectId, key, revision, written, previous, ...(lacksCreation && { lacksCreation }) };
+    const leaseBefore = before?.lease ?? 0n;
+    const row = { connectionId, subjectId, key, revision, written, previous, leaseBefore };
+    return { ...row, ...(lacksCreation && { lacksCreation }) };
   });
   return rows.reverse();
+}
+
+/**
+ * Returns the row of a write that a watch or a file has returned. Such a write does not say how many came before it,
+ * so the version is 0n unless it has created the key.
+ */
+export function rowOfWrite(connectionId: string, write: HistoryWrite, isLikely = false): RevisionRow {
+  const { key, revision, action } = write;
+  const before = write.before();
+  const after = write.value();
+  const isCreation = action === 'created';
+  const written: SourcedRevision = {
+    connectionId,
+    type: action === 'deleted' ? 'delete' : 'put',
+    modRevision: revision,
+    readRevision: revision,
+    createRevision: isCreation ? revision : 0n,
+    version: isCreation ? 1n : 0n,
+    lease: action === 'deleted' ? 0n : write.lease(),
+    ...(action !== 'deleted' && !after && { isValueMissing: true }),
+    ...(isLikely && { isLikely }),
+  };
+  const {
+    modRevision = revision - 1n,
+    createRevision = 0n,
+    version = 0n,
+    lease: leaseBefore = 0n,
+  } = write.stateBefore?.() ?? {};
+  const state = { modRevision, createRevision, version, lease: leaseBefore };
+  const previous = before && ({ connectionId, type: 'put', readRevision: revision - 1n, ...state } as const);
+  return { connectionId, subjectId: connectionId, key, revision, written, previous, leaseBefore, before, after };
+}
+
+/** Returns one side of a write with its value; undefined if the row has none, or has not kept it. */
+export function keyValueOfRow(row: RevisionRow, side: 'before' | 'after'): KeyValue | undefined {
+  const state = side === 'before' ? row.previous : row.written;
+  const value = row[side];
+  if (!state || !value) {
+    return undefined;
+  }
+  const { modRevision, createRevision, version, lease } = state;
+  return { key: row.key, value, modRevision, createRevision, version, lease };
+}
+
+/** Returns what a write has done to its key. */
+export function classifyWrite({ written }: RevisionRow): HistoryWrite['action'] {
+  if (written.type === 'delete') {
+    return 'deleted';
+  }
+  return written.version === 1n ? 'created' : 'changed';
 }
 
 /**
@@ -84,6 +164,7 @@ export function recordedTime({ details }: RevisionRow): number | undefined {
   return details?.origin?.kind === 'writer' ? details.origin.time : undefined;
 }
 
+/** Returns the caveat for creations whose recorded time nothing confirms. */
 export function restoreNotes(rows: readonly RevisionRow[]): readonly string[] {
   return rows.some(({ canBeRestore }) => canBeRestore)
     ? [l10n.t('If the object was restored, its creation shows the time and the writer of the original.')]
@@ -121,22 +202,31 @@ function isRecreated({ written, previous }: RevisionRow): boolean {
   );
 }
 
-/**
- * Returns the rows that are more than a status, each with the writes of a status that followed it. All are newest
- * first.
- */
-export function foldStatus(rows: readonly RevisionRow[]): ReadonlyMap<RevisionRow, readonly RevisionRow[]> {
-  const folded = new Map<RevisionRow, readonly RevisionRow[]>();
-  let later: RevisionRow[] = [];
-  for (const row of rows) {
-    if (isStatusRow(row) && row !== rows.at(-1)) {
-      later.push(row);
-    } else {
-      folded.set(row, later);
-      later = [];
-    }
+/** Returns what a write has done, in one line. */
+export function rowSummary(row: RevisionRow): string {
+  const { written, details, end, message } = row;
+  if (written.type === 'delete') {
+    const lastValue = details?.change?.what === 'deleted' && details.change.text !== undefined && rowWords(row);
+    return presentItems([end ? keyEndText(end) : l10n.t('deleted'), lastValue]).join(' · ');
   }
-  return folded;
+  const words = row.links?.isDeletionRequest ? l10n.t('deletion requested') : (message ?? rowWords(row));
+  if (words) {
+    return words;
+  }
+  if (written.version === 1n) {
+    return l10n.t('created');
+  }
+  return details ? unreadText() : l10n.t('value not available');
+}
+
+/** Returns who has made a write, as far as the object and an audit log show it. Empty for the key of an application. */
+export function rowWriter({ user, details }: RevisionRow): string {
+  const { origin } = details ?? {};
+  if (!user) {
+    // The write has recorded no manager. This one had set the field before, and its name must fit into a column.
+    return origin?.kind === 'lastManager' ? l10n.t('possibly {0}', nameText(origin.manager.name)) : writerWords(origin);
+  }
+  return origin?.kind === 'writer' ? `${userWords(user)}, ${writerWords(origin)}` : userWords(user);
 }
 
 /** Returns what a write has changed, in one line: its value, and its lease. Empty if its value is unknown. */
