@@ -36,7 +36,7 @@ export function searchedSource(kind: SearchedSource['kind'], ...keys: readonly L
   };
 }
 
-/** Returns what a tab shows of some sources. */
+/** Returns the report of some sources. */
 export function viewOfDeleted(
   [own = searchedSource('cluster'), ...files]: readonly SearchedSource[],
   { heldValues, ...selected }: Partial<SelectedDeletions & Pick<DeletedSearch, 'heldValues'>> = {},
@@ -51,5 +51,5 @@ export function viewOfDeleted(
   };
   const rows = deletedRows(search.sources, () => true, undefined);
   const listed = { items: [...rows], skip: 0, total: rows.length };
-  return deletedReport({ search, selection: { prefix: emptyBytes }, rows, listed, routine: 0, ...selected }, 'tab');
+  return deletedReport({ search, selection: { prefix: emptyBytes }, rows, listed, routine: 0, ...selected });
 }

@@ -22,11 +22,21 @@ export {
   selectDifferences,
 } from './compare/selectDifferences';
 export { findMomentBefore } from './deleted/deletedKeyList';
-export type { DeletedButton, DeletedKeys, KeysOfSource } from './deleted/deletedReport';
+export { type DeletedKeys, describeRow, type KeysOfSource } from './deleted/deletedReport';
+export { countKeys, describeDoubt } from './deleted/deletedVerdict';
 export { maxReadBytes } from './deleted/deletionGroups';
+export { followDeleted } from './deleted/followDeleted';
 export { type DeletedInput, deletedCapability } from './deleted/listDeletedCapability';
 export type { SearchedSource } from './deleted/locateDeleted';
-export { type DeletedSelection, selectDeleted } from './deleted/selectDeleted';
+export {
+  addTimes,
+  type DeletedRow,
+  type DeletedSelection,
+  findOnlySource,
+  nameDeletion,
+  selectDeleted,
+  splitRow,
+} from './deleted/selectDeleted';
 export { logActivityCapability } from './logActivity/logActivityCapability';
 export { bulkRestoration, type ComparedKeys, limitedText, unlistedText } from './restore/bulkRestoration';
 export { checkKept, keptVerdict, type RestoredObjects, restoredObjects, settlingTime } from './restore/checkKept';

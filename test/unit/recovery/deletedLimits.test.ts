@@ -5,7 +5,7 @@ import type { SearchedSource } from '#capabilities/recovery/deleted/locateDelete
 import { emptyBytes } from '#core/base/bytes';
 import { HeldStates } from '#core/keyspace/heldStates';
 import { openFileSource } from '#sources/openFileSource';
-import { deletedKey, searchedSource, viewOfDeleted } from '#test/support/deletedKeys';
+import { searchedSource, viewOfDeleted } from '#test/support/deletedKeys';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { runToAnswer } from '#test/support/runInTest';
 
@@ -28,15 +28,5 @@ describe('the report Deleted', () => {
     const { gaps, report } = await runToAnswer(deletedCapability, source, { tab }).finally(() => source.close());
     assert.match(gaps.join('\n'), /^'backup.db' was not searched.*\n.*class-deleted\.db\.gz"?: /);
     assert.match(report.verdict.sentence, /deleted keys were found/);
-  });
-
-  it('offers Restore only where it has a value', () => {
-    const keys = [deletedKey('/known', 5), deletedKey('/unknown', 9, { isValueMissing: true })];
-    const { sections, verdictActions } = viewOfDeleted([searchedSource('wal', ...keys)]);
-    assert.deepEqual(
-      sections[0]?.table?.rowActions?.map(action => action?.label),
-      [undefined, 'Restore /known'],
-    );
-    assert.deepEqual(verdictActions, []);
   });
 });

@@ -87,8 +87,7 @@ describe('the report Deleted', () => {
       '/a | revision 3 | ',
       '2 keys with the prefix / | revision 9 | From: snapshot · may never have been in this cluster',
     ]);
-    const { verdict, verdictActions } = viewOfDeleted(sources);
-    assert.deepEqual([verdict.sentence, verdictActions], ['1 deleted key was found', []]);
+    assert.equal(viewOfDeleted(sources).verdict.sentence, '1 deleted key was found');
   });
 
   it('names an object by its key if that has a token, so that agents do not see it', () => {
@@ -105,9 +104,40 @@ describe('the report Deleted', () => {
     assert.deepEqual([!!held.find(bytesFromText('/a'), 2n), !!held.find(bytesFromText('/b'), 3n)], [false, true]);
     assert.ok(held.isFull);
     const sources = [searchedSource('cluster', deletedKey('/a', 3))];
-    assert.match(JSON.stringify(viewOfDeleted(sources, { heldValues: 'all' })), /stay available/);
-    const partly = viewOfDeleted(sources, { heldValues: 'some' });
-    assert.doesNotMatch(JSON.stringify(partly), /stay available/);
-    assert.match(String(partly.notice), /Make a backup now/);
+    assert.equal(viewOfDeleted(sources, { heldValues: 'all' }).notice, undefined);
+    assert.match(String(viewOfDeleted(sources, { heldValues: 'some' }).notice), /Make a backup now/);
+  });
+
+  it('counts a Job as routine if Kubernetes has cleaned it up, but not if somebody has deleted it before', async () => {
+    const job = (name: string, ttlSecondsAfterFinished: number | undefined, type: string) => {
+      const conditions = [{ type, status: 'True', lastTransitionTime: new Date(Date.now() - 3_600_000).toISOString() }];
+      const object = {
+        apiVersion: 'batch/v1',
+        kind: 'Job',
+        metadata: { name },
+        spec: { ttlSecondsAfterFinished },
+        status: { conditions },
+      };
+      return [`/registry/jobs/a/${name}`, bytesFromText(JSON.stringify(object))] as const;
+    };
+    const jobs = [
+      job('complete', 60, 'Complete'),
+      job('failed', 0, 'Failed'),
+      job('early', 86_400, 'Complete'),
+      job('kept', undefined, 'Complete'),
+      job('suspended', 60, 'Suspended'),
+    ];
+    const keys = await readLinks(
+      new WrittenHistory(jobs),
+      jobs.map(([key], index) => deletedKey(key, index + 3)),
+      {},
+    );
+    const routine = deletedRows([searchedSource('cluster', ...keys)], () => true, undefined).filter(
+      row => row.isRoutine,
+    );
+    assert.deepEqual(
+      routine.map(row => groupText(row, undefined)),
+      ['Job a/failed', 'Job a/complete'],
+    );
   });
 });

@@ -1,13 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { compareBytes, emptyBytes } from '#core/base/bytes';
-import { groupBy } from '#core/base/collections';
+import { groupBy, presentItems } from '#core/base/collections';
 import { keyText } from '#core/keyspace/keyText';
 import { buildTable } from '#report/buildTable';
-import { about, type ButtonAbout } from '#report/buttons';
 import { userWords } from '#report/changeWords';
 import { keyEndText } from '#report/keyEndText';
-import { durationText, keysText, nameText, numberText, shortened } from '#report/messageText';
-import { type Prose, prose, type ReportAction, type ReportSection, type ReportView } from '#report/reportView';
+import { durationText, keysText, nameText, shortened } from '#report/messageText';
+import { type Prose, prose, type ReportSection, type ReportView } from '#report/reportView';
 import { revisionText } from '#report/revisionText';
 import { beforeThisSections } from '../../backups/shared/earlierMoment';
 import type { Medium } from '../../capability';
@@ -20,14 +18,7 @@ import { countKeys, decideVerdict, describeDoubt, describeSelection } from './de
 import { groupText, type LinkedDeletion } from './deletionGroups';
 import type { SearchedSource } from './locateDeleted';
 import type { DeletedSearch } from './searchDeleted';
-import {
-  type DeletedRow,
-  type DeletedSelection,
-  findOnlySource,
-  isOfCluster,
-  type SelectedDeletions,
-  type TimedRow,
-} from './selectDeleted';
+import { type DeletedRow, isOfCluster, type SelectedDeletions, type TimedRow } from './selectDeleted';
 
 export interface DeletedKeys extends SelectedDeletions {
   readonly search: DeletedSearch;
@@ -42,29 +33,14 @@ export interface DeletedKeys extends SelectedDeletions {
 /** Deleted keys in key order, and the source that has their values. */
 export type KeysOfSource = Pick<DeletedRow, 'source' | 'keys'>;
 
-/** `search` searches again, and `select` shows a different part of what was found. */
-export type DeletedButton =
-  | ButtonAbout<'search', DeletedSelection>
-  | ButtonAbout<'select', DeletedSelection>
-  | ButtonAbout<'openValue', { readonly source: SearchedSource; readonly deleted: LinkedDeletion }>
-  | ButtonAbout<'restore' | 'exportManifests' | 'browseBefore' | 'rebuildBefore', KeysOfSource>
-  | { readonly id: 'filter' | 'openLog' | 'openSnapshot' };
-
-type Action = ReportAction<DeletedButton>;
-type Section = ReportSection<DeletedButton>;
-
-export function deletedReport(result: DeletedKeys, medium?: Medium): ReportView<DeletedButton> {
+/** A tab lists the rows itself, and has buttons instead of commands. It gets only the folded sections. */
+export function deletedReport(result: DeletedKeys, medium?: Medium): ReportView {
   const { search, selection, rows, copy } = result;
   const [name, ...facts] = sourceHeader(search.source).facts;
   const verdict = decideVerdict(search, result);
-  const sections: Section[] = [];
-  if (rows.length > 0) {
-    sections.push(tableSection(result, medium));
-  }
-  if (medium === 'tab') {
-    sections.push(...buttonSections(result));
-  } else {
-    sections.push(...commandSections(result));
+  const sections: ReportSection[] = [];
+  if (medium !== 'tab') {
+    sections.push(...presentItems([rows.length > 0 && tableSection(result)]), ...commandSections(result));
   }
   sections.push({ title: l10n.t('Sources'), isFolded: true, items: search.sources.map(describeSource) });
   if (copy) {
@@ -79,61 +55,32 @@ export function deletedReport(result: DeletedKeys, medium?: Medium): ReportView<
         ? [l10n.t('Not all values fit into memory. Make a backup now, before a compaction removes the others.')]
         : undefined,
     verdict: { ...verdict, sentence: headlineWithPage(verdict.sentence, result.listed, 'rows') },
-    verdictActions: offerAtVerdict(result),
     sections,
-    actions: [
-      { id: 'filter', label: l10n.t('Filter…') },
-      { id: 'search', label: l10n.t('Search Again'), isRefresh: true, [about]: selection },
-    ],
+    actions: [],
   };
 }
 
-function tableSection(result: DeletedKeys, medium: Medium | undefined): Section {
-  const { search, selection, listed } = result;
+function tableSection({ search, selection, listed }: DeletedKeys): ReportSection {
   const rows = listed.items.map(row => ({
     row,
     name: groupText(row, search.etcdPrefixes),
-    notes: describeRow(row, search.sources),
+    notes: presentItems([row.cause?.user && userWords(row.cause.user), ...describeRow(row, search.sources)]).join(
+      ' · ',
+    ),
   }));
   const { listsKeys = false } = selection;
   const table = buildTable(rows, [
-    { title: l10n.t('Deleted'), cell: ({ name }) => name, isShown: !listsKeys },
+    { title: l10n.t('What was deleted'), cell: ({ name }) => name, isShown: !listsKeys },
     { title: l10n.t('Last value at'), cell: ({ row }) => describeLastValue(row), isNumber: true, isShown: listsKeys },
     {
       title: l10n.t('Key'),
       cell: ({ row }) => row.keys.map(({ key }) => ({ code: keyText(key) })),
       isShown: listsKeys,
     },
-    { title: l10n.t('Time'), cell: ({ row }) => describeTime(row) },
+    { title: l10n.t('When'), cell: ({ row }) => describeTime(row) },
     { title: l10n.t('Notes'), cell: ({ notes }) => notes, isShown: rows.some(({ notes }) => notes !== '') },
   ]);
-  return {
-    title: l10n.t('Newest First'),
-    text: medium === 'tab' ? describeTableInTab(result) : pageText(listed),
-    table: {
-      ...table,
-      rowLinks: rows.map(({ row, name }) => offerToOpen(row, name, selection)),
-      rowActions: rows.map(({ row, name }) =>
-        countKeys([row]) > 0 ? { id: 'restore', label: l10n.t('Restore {0}', name), [about]: row } : null,
-      ),
-      actionText: l10n.t('Restore'),
-    },
-  };
-}
-
-function describeTableInTab({ search, rows, listed }: DeletedKeys): Prose {
-  const sentences: string[] = [];
-  if (search.heldValues === 'all' && rows.some(({ source }) => source.kind === 'cluster')) {
-    sentences.push(
-      l10n.t('The values stay available until you close this page or reload the window, also after a compaction.'),
-    );
-  }
-  if (listed.items.length < listed.total) {
-    sentences.push(
-      l10n.t('Only the first {0} rows are listed. Use the filter to find others.', numberText(listed.items.length)),
-    );
-  }
-  return sentences.length > 0 ? [sentences.join(' ')] : [];
+  return { title: l10n.t('Newest First'), text: pageText(listed), table };
 }
 
 function describeLastValue({ keys: [deleted] }: DeletedRow): string {
@@ -153,11 +100,15 @@ function describeTime({ keys, time, revision }: TimedRow): string {
   return time ? utcSpanText(time) : l10n.t('revision {0}', revisionText(revision, isEstimate));
 }
 
-function describeRow({ source, cause, keys, isOutdated }: DeletedRow, sources: readonly SearchedSource[]): string {
+/** Returns what to know about a row before restoring it, as short notes. */
+export function describeRow(
+  { source, cause, keys, isOutdated }: DeletedRow,
+  sources: readonly SearchedSource[],
+): readonly string[] {
   const withoutValue = keys.filter(({ isValueMissing }) => isValueMissing).length;
-  return [
+  return presentItems([
     cause?.recreatedBy && l10n.t('exists again'),
-    cause?.user && userWords(cause.user),
+    cause?.isExpiredJob && l10n.t('finished, and its time to live had passed'),
     ...describeEnds(keys),
     sources.length > 1 && source.kind !== 'cluster' && l10n.t('From: {0}', shortened(source.name)),
     !isOfCluster(source) && l10n.t('may never have been in this cluster'),
@@ -167,9 +118,7 @@ function describeRow({ source, cause, keys, isOutdated }: DeletedRow, sources: r
     keys.some(each => each.isRemnant || each.isAfterEnd || each.isSuperseded || each.isBeforeGap) &&
       l10n.t('the last changes can be missing'),
     withoutValue > 0 && l10n.t('no value for {0}', keysText(withoutValue)),
-  ]
-    .filter(Boolean)
-    .join(' · ');
+  ]);
 }
 
 /** Says what is known about the keys of a row that had a lease. */
@@ -182,73 +131,14 @@ function describeEnds(keys: readonly LinkedDeletion[]): readonly string[] {
   });
 }
 
-/** Returns the link of a row. It opens the value of a single key, or lists the keys of a group. */
-function offerToOpen({ source, keys }: DeletedRow, name: string, { prefix, limit }: DeletedSelection): Action {
-  const [deleted] = keys;
-  if (deleted && keys.length === 1) {
-    return { id: 'openValue', label: name, [about]: { source, deleted } };
-  }
-  const opened = { name, connectionId: source.connectionId, keys: new Set(keys.map(({ key }) => keyText(key))) };
-  return { id: 'select', label: name, [about]: { prefix, limit, opened, hasRoutine: true } };
-}
-
-function offerAtVerdict({ selection, rows, existing }: DeletedKeys): readonly Action[] {
-  const actions: Action[] = [];
-  const source = findOnlySource(rows);
-  const missing = rows.filter(({ cause }) => !cause?.recreatedBy);
-  if (source && missing.filter(row => countKeys([row]) > 0).length > 1) {
-    actions.push({ id: 'restore', label: l10n.t('Restore All…'), [about]: joinRows(source, missing) });
-  }
-  if (existing?.count === 1) {
-    actions.push({ id: 'openKey', label: l10n.t('Open Existing Key'), [about]: { key: existing.first } });
-  }
-  if (describeSelection(selection) !== '') {
-    const all = { prefix: emptyBytes, limit: selection.limit };
-    actions.push({ id: 'search', label: l10n.t('Show All Deletions'), [about]: all });
-  }
-  return actions;
-}
-
-function joinRows(source: SearchedSource, rows: readonly DeletedRow[]): KeysOfSource {
-  return { source, keys: rows.flatMap(({ keys }) => keys).sort((a, b) => compareBytes(a.key, b.key)) };
-}
-
-/** Returns the next steps for a tab. */
-function buttonSections({ search, selection, rows, routine, copy }: DeletedKeys): readonly Section[] {
-  const tasks: Action[] = [];
-  if (routine > 0) {
-    const label = l10n.t('Show Replaced Pods and Short-Lived Keys ({0})', numberText(routine));
-    tasks.push({ id: 'select', label, [about]: { ...selection, hasRoutine: true } });
-  }
-  const source = findOnlySource(rows);
-  if (source) {
-    const all = joinRows(source, rows);
-    tasks.push(
-      { id: 'exportManifests', label: l10n.t('Export as YAML for kubectl apply…'), [about]: all },
-      { id: 'browseBefore', label: l10n.t('Browse as It Was Before This'), [about]: all },
-    );
-    if (!search.source.isKine) {
-      tasks.push({ id: 'rebuildBefore', label: l10n.t('Rebuild as It Was Before This…'), [about]: all });
-    }
-  }
-  if (copy) {
-    tasks.push(
-      { id: 'openSnapshot', label: l10n.t('Open Snapshot File…') },
-      { id: 'openLog', label: l10n.t('Open Write-Ahead Log…') },
-      { id: 'saveSnapshot', label: l10n.t('Save Snapshot…') },
-    );
-  }
-  return tasks.length > 0 ? [{ title: l10n.t('More'), tasks }] : [];
-}
-
 /** Returns the next steps for a terminal or an agent. */
-function commandSections({ search, selection, rows, routine, before }: DeletedKeys): readonly Section[] {
+function commandSections({ search, selection, rows, routine, before }: DeletedKeys): readonly ReportSection[] {
   const { source, sources } = search;
   const steps: string[] = [];
   if (routine > 0) {
     steps.push(
       l10n.t(
-        'Not listed, because controllers replace them, or they are Events, Leases, or keys that can have gone with their leases: {0}.',
+        'Not listed, because controllers replace them or clean them up, or they are Events, Leases, or keys that can have gone with their leases: {0}.',
         keysText(routine),
       ),
     );
@@ -268,7 +158,7 @@ function commandSections({ search, selection, rows, routine, before }: DeletedKe
       ),
     );
   }
-  const sections: Section[] = [];
+  const sections: ReportSection[] = [];
   if (steps.length > 0) {
     sections.push({ title: l10n.t('More'), items: steps.map(step => [step]) });
   }
@@ -291,7 +181,7 @@ function describeSource(source: SearchedSource): Prose {
   return text === '' ? [{ strong: title }] : [{ strong: title }, `: ${text}`];
 }
 
-function copySection({ reach, command }: LogCopy, medium: Medium | undefined): Section {
+function copySection({ reach, command }: LogCopy, medium: Medium | undefined): ReportSection {
   const steps = [
     l10n.t(
       'Save a snapshot now, and open it. For some minutes it still has values that were deleted, until etcd overwrites them. If you have an older backup, open that too.',

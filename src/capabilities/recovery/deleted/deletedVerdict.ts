@@ -33,8 +33,8 @@ export function countKeys(
 }
 
 /** Returns what the rows are limited to, in words; empty for everything. */
-export function describeSelection({ prefix, opened, filter }: DeletedSelection): string {
-  return shortened([keyText(prefix), opened?.name, filter?.text].filter(Boolean).join(' · '));
+export function describeSelection({ prefix, filter }: DeletedSelection): string {
+  return shortened([keyText(prefix), filter?.text].filter(Boolean).join(' · '));
 }
 
 /**
@@ -133,7 +133,10 @@ function explainNoRows(search: DeletedSearch, { selection, existing, hint, routi
 }
 
 function describeStart({ sources: [{ startTime, history }] }: DeletedSearch): string {
-  return startTime ? utcTimeText(startTime) : l10n.t('revision {0}', numberText(history?.since ?? 0n));
+  // A deletion at the revision of a compaction has lost its value.
+  const { since = 0n } = history ?? {};
+  const firstSearched = since > 1n ? since + 1n : since;
+  return startTime ? utcTimeText(startTime) : l10n.t('revision {0}', numberText(firstSearched));
 }
 
 function describeExisting({ count, isMore, first }: ExistingKeys, name: string): string {

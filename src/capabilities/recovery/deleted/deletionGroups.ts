@@ -1,11 +1,12 @@
 /** Groups deleted keys by their cause, so that a namespace is one row and not two hundred. */
 
 import * as l10n from '@vscode/l10n';
-import { compareBytes, emptyBytes } from '#core/base/bytes';
+import { compareBytes } from '#core/base/bytes';
 import { groupBy } from '#core/base/collections';
 import type { CallOptions } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
+import { isExpiredJob } from '#core/kubernetes/expiredJob';
 import { kindOfKey } from '#core/kubernetes/objectKinds';
 import { replaceOpaque } from '#core/kubernetes/opaqueText';
 import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '#core/kubernetes/registryObjects';
@@ -15,7 +16,8 @@ import { type ObjectLinks, readObjectLinks, whatItDependsOn } from '#core/writes
 import { publishedNames } from '#core/writes/returningObject';
 import { usableStates } from '#core/writes/usableStates';
 import { shownKey } from '#report/keyInput';
-import { keysText, numberText } from '#report/messageText';
+import { keyGroupText } from '#report/keyRangeText';
+import { numberText } from '#report/messageText';
 import { objectText } from '#report/whatChangedTexts';
 import { isInternal } from '../restore/classifyDifferences';
 import type { FoundDeletion } from './findDeleted';
@@ -25,6 +27,8 @@ export interface LinkedDeletion extends FoundDeletion {
   readonly links?: ObjectLinks | undefined;
   /** The last revision before its deletion was requested. */
   readonly intactAt?: bigint | undefined;
+  /** True for a finished Job whose time to live had passed. */
+  readonly isExpiredJob?: boolean | undefined;
   /** Who has created the key again since it was found. Its former value is still held. */
   readonly recreatedBy?: 'thisWindow' | 'other' | undefined;
 }
@@ -58,14 +62,19 @@ export async function readLinks(
     .filter(({ isValueMissing }) => !isValueMissing)
     .sort((a, b) => Number(a.isTransient) - Number(b.isTransient) || Number(b.leftRevision - a.leftRevision))
     .map(deleted => ({ deleted, key: deleted.key, revision: deleted.leftRevision }));
-  const links = new Map<FoundDeletion, Pick<LinkedDeletion, 'links' | 'intactAt'>>();
+  const links = new Map<FoundDeletion, Pick<LinkedDeletion, 'links' | 'intactAt' | 'isExpiredJob'>>();
   const others = wanted.filter(({ key }) => !namespaceOfKey(key, reader.etcdPrefixes));
   for (const objects of others.length < wanted.length ? [wanted, others] : [wanted]) {
     let bytes = 0;
     for await (const { former, state } of usableStates(reader, objects, options)) {
       if (state) {
-        links.set(former.deleted, { links: readObjectLinks(state.keyValue.value), intactAt: state.revision });
-        bytes += state.keyValue.value.length;
+        const { key, value } = state.keyValue;
+        links.set(former.deleted, {
+          links: readObjectLinks(value),
+          intactAt: state.revision,
+          isExpiredJob: isExpiredJob(key, value, reader.etcdPrefixes),
+        });
+        bytes += value.length;
       }
       if (bytes > maxReadBytes) {
         break;
@@ -111,9 +120,9 @@ export function deletionGroups(keys: readonly LinkedDeletion[], etcdPrefixes: Et
   const groups = new Set(
     keys.flatMap(({ key }) => /\/customresourcedefinitions\/[^./]+\.(.+)$/.exec(shownKey(key))?.[1] ?? []),
   );
-  const isRoutine = ({ key, links, isTransient, recreatedBy }: LinkedDeletion) => {
+  const isRoutine = ({ key, links, isTransient, isExpiredJob: isExpired, recreatedBy }: LinkedDeletion) => {
     const { resource = '', name = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
-    const isReplaced = replaced.has(resource) && links?.owners.some(({ isController }) => isController);
+    const isReplaced = isExpired || (replaced.has(resource) && links?.owners.some(({ isController }) => isController));
     const isRegistered = resource === 'apiservices' && groups.has(name.slice(name.indexOf('.') + 1));
     const isPublished = recreatedBy && resource === 'configmaps' && publishedNames.has(name);
     return Boolean(
@@ -147,11 +156,7 @@ export function groupOf(
 /** Returns a text such as "Namespace billing, 12 objects". */
 export function groupText({ cause, keys }: DeletionGroup, etcdPrefixes: EtcdPrefixes): string {
   if (!cause) {
-    const first = keys[0]?.key ?? emptyBytes;
-    const last = keys.at(-1)?.key ?? emptyBytes;
-    const shared = first.findIndex((byte, index) => byte !== last[index]);
-    const prefix = shownKey(shared < 0 ? first : first.subarray(0, shared));
-    return prefix === '' ? keysText(keys.length) : l10n.t('{0} with the prefix {1}', keysText(keys.length), prefix);
+    return keyGroupText(keys.map(({ key }) => key));
   }
   // A token is hidden from agents only as a part of its key.
   const object = hasToken(cause.key) ? undefined : objectOfKey(cause.key, etcdPrefixes);

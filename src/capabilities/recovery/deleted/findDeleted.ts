@@ -6,6 +6,7 @@ import type { CompareProgress } from '#core/keyspace/compareKeyspaces';
 import {
   type DeletedKey,
   type Deletion,
+  type Deletions,
   deletedKeys,
   isDeletedByClient,
   type KeyEnd,
@@ -31,6 +32,8 @@ export interface FindDeletedOptions extends CallOptions {
   /** Empty for the whole keyspace. */
   readonly prefix: Uint8Array;
   readonly includes?: (key: Uint8Array) => boolean;
+  /** The deletions to look at, if a watch has reported them. The history is then not searched. */
+  readonly known?: Deletions;
   /** Called while the end of a file is compared with its cluster. */
   readonly onProgress?: (progress: CompareProgress) => void;
 }
@@ -77,7 +80,8 @@ export async function findDeleted(source: Source, options: FindDeletedOptions): 
   const current = missingIn.wholeReader;
   const etcdPrefixes = await prefixesOfSources(source, missingIn);
   const parts = await readableOnBoth(source, missingIn, prefix);
-  const { deletions, isComplete, limit, since, revision } = await reader.deletions(prefix, { signal, parts });
+  const { deletions, isComplete, limit, since, revision } =
+    options.known ?? (await reader.deletions(prefix, { signal, parts }));
   // A file does not know the permissions of the cluster's user.
   const isWanted = (key: Uint8Array) => includes(key) && (!parts || isReadable({ key }, parts));
   const stillMissing = (all: readonly Deletion[]) => {

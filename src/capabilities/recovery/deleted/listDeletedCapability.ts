@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { ShapeType } from '#core/base/shape';
-import type { HeldStates } from '#core/keyspace/heldStates';
+import type { FormerValue, HeldStates } from '#core/keyspace/heldStates';
 import { addEtcdPrefixes, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { sshHosts } from '#report/connectionConfiguration';
 import { prefixFromInput } from '#report/keyInput';
@@ -16,9 +16,15 @@ import { nameField, namespaceFields, prefixOption } from '../../nameFields';
 import { keyQuery, scopedText } from '../../search/shared/keyQuery';
 import type { FileSource, Source } from '../../source';
 import { describeGroups, findMomentBefore, listDeletedKeys } from './deletedKeyList';
-import { type DeletedButton, type DeletedKeys, deletedReport } from './deletedReport';
+import { type DeletedKeys, deletedReport } from './deletedReport';
 import { type DeletedSearch, type SearchOptions, searchDeleted } from './searchDeleted';
-import { createKeyTest, type DeletedSelection, findOnlySource, selectDeleted } from './selectDeleted';
+import {
+  createKeyTest,
+  type DeletedSelection,
+  findOnlySource,
+  type SelectOptions,
+  selectDeleted,
+} from './selectDeleted';
 
 const input = inputOf({
   text: nameField('query', l10n.t('Words that the keys contain, with * and ?, or objects as for kubectl: cm -n shop.')),
@@ -42,13 +48,15 @@ interface TabSearch {
   readonly cluster: Source | undefined;
   /** Receives the values that a cluster has lost, so that they outlast a compaction. */
   readonly held: HeldStates;
+  /** Values of deleted keys that the tab has read elsewhere. They are listed even if they are compacted. */
+  readonly seen?: readonly FormerValue[];
   /** The last search with the same `held`. */
   readonly earlier: DeletedSearch | undefined;
 }
 
 export type DeletedInput = ShapeType<typeof input> & { readonly tab?: TabSearch };
 
-export const deletedCapability: Capability<'keyspace', DeletedInput, DeletedKeys, DeletedButton> = {
+export const deletedCapability: Capability<'keyspace', DeletedInput, DeletedKeys> = {
   title: l10n.t('Show Deleted'),
   description: l10n.t('Lists what was deleted and does not exist again, grouped by its cause, the newest first.'),
   needs: 'keyspace',
@@ -71,7 +79,7 @@ export const deletedCapability: Capability<'keyspace', DeletedInput, DeletedKeys
 };
 
 async function searchForTab(source: Source, tab: TabSearch, context: RunContext): Promise<DeletedKeys> {
-  const { selection, files, unopened, cluster, held, earlier } = tab;
+  const { selection, files, unopened, cluster, held, seen, earlier } = tab;
   const { completeness } = context;
   completeness?.isAbout([prefixRange(selection.prefix)]);
   for (const other of cluster ? [cluster, ...files] : files) {
@@ -83,8 +91,9 @@ async function searchForTab(source: Source, tab: TabSearch, context: RunContext)
   // A log without its beginning can lack the keys by which the prefix of an API server is found. Its cluster knows it.
   addEtcdPrefixes(source, cluster?.etcdPrefixes);
   const etcdPrefixes = await prefixesOfSources(source, ...files);
-  const found = await findRows(source, selection, { ...context, etcdPrefixes, files, cluster, held, earlier });
-  return { ...found, copy: await readLogCopy(source, context) };
+  const options = { ...context, etcdPrefixes, files, cluster, held, seen, earlier, skipsTimes: true };
+  const [found, copy] = await Promise.all([findRows(source, selection, options), readLogCopy(source, context)]);
+  return { ...found, copy };
 }
 
 async function searchForCommand(
@@ -132,13 +141,13 @@ function parseSelection(
 async function findRows(
   source: Source,
   selection: DeletedSelection,
-  options: Omit<SearchOptions, 'prefix' | 'isWanted'>,
+  options: Omit<SearchOptions, 'prefix' | 'isWanted'> & Pick<SelectOptions, 'skipsTimes'>,
 ): Promise<DeletedKeys> {
-  const { etcdPrefixes, files, signal } = options;
+  const { etcdPrefixes, files, signal, skipsTimes } = options;
   const isWanted = createKeyTest(selection, etcdPrefixes);
   const search = await searchDeleted(source, { ...options, prefix: selection.prefix, isWanted });
   const findSource = (id: string) => [source, ...files].find(({ configuration }) => configuration.id === id);
-  return { search, ...(await selectDeleted(search, selection, { findSource, signal })) };
+  return { search, ...(await selectDeleted(search, selection, { findSource, signal, skipsTimes })) };
 }
 
 /** kine has no write-ahead log. */

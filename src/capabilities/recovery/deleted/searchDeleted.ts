@@ -1,13 +1,17 @@
 /** Searches a source and further files for deleted keys. */
 
 import { throwIfAborted } from '#core/base/errors';
-import type { HeldStates } from '#core/keyspace/heldStates';
+import { differenceOf } from '#core/keyspace/compareKeyspaces';
+import type { FormerValue, HeldStates } from '#core/keyspace/heldStates';
+import { keyText } from '#core/keyspace/keyText';
 import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
+import { isShortLived } from '#core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { plainSentence } from '#report/errors/plainSentence';
 import { nameText } from '#report/messageText';
 import type { Source } from '../../source';
 import { type SourceFacts, sourceFacts } from '../../sourceFacts';
+import type { LinkedDeletion } from './deletionGroups';
 import { type LocateOptions, locateDeleted, type SearchedSource } from './locateDeleted';
 
 /** Everything that was found below a prefix. It has no values. */
@@ -33,6 +37,8 @@ export interface SearchOptions extends Omit<LocateOptions, 'earlier'> {
   readonly files: readonly Source[];
   /** The keyspace in which the keys of the source are missing, if the source is a file of a connected cluster. */
   readonly cluster?: Source | undefined;
+  /** Values of deleted keys of the source that were read elsewhere. Requires `held`. */
+  readonly seen?: readonly FormerValue[] | undefined;
   /** An earlier search of the same generation of a cluster, with the same `held`. */
   readonly earlier?: DeletedSearch | undefined;
 }
@@ -45,7 +51,7 @@ export interface SearchOptions extends Omit<LocateOptions, 'earlier'> {
 export async function searchDeleted(source: Source, options: SearchOptions): Promise<DeletedSearch> {
   const { etcdPrefixes, files, cluster = source, earlier, held, completeness } = options;
   const logs = files.filter(({ kind }) => kind === 'wal');
-  const own = await locateDeleted(source, cluster, { ...options, logs, earlier: earlier?.sources[0].keys });
+  const own = await locateDeleted(source, cluster, { ...options, logs, earlier: listKnownDeletions(options) });
   const others: SearchedSource[] = [];
   for (const file of files) {
     others.push(await searchFile(file, source, { ...options, earlier: undefined }));
@@ -61,6 +67,22 @@ export async function searchDeleted(source: Source, options: SearchOptions): Pro
     heldValues: held && describeHeld(held),
     times: earlier?.times ?? new Map(),
   };
+}
+
+/** Returns the last deletion of each key that an earlier search has found or whose value was seen, and holds those values. */
+function listKnownDeletions({ earlier, seen = [], held, etcdPrefixes }: SearchOptions): readonly LinkedDeletion[] {
+  const known = new Map(earlier?.sources[0].keys.map(each => [keyText(each.key), each]));
+  for (const { keyValue, until, isBeforeGap } of seen.filter(each => !isShortLived(each.keyValue.key, etcdPrefixes))) {
+    held?.add(keyValue, until);
+    const name = keyText(keyValue.key);
+    const difference = differenceOf(keyValue, undefined);
+    if (difference && until > (known.get(name)?.leftRevision ?? 0n)) {
+      const isLeased = keyValue.lease !== 0n;
+      const revisions = { leftRevision: until, rightRevision: until + 1n, ...(isBeforeGap && { isBeforeGap }) };
+      known.set(name, { ...difference, ...revisions, isTransient: isLeased, ...(isLeased && { end: 'unknown' }) });
+    }
+  }
+  return [...known.values()];
 }
 
 function describeHeld({ isFull }: HeldStates): DeletedSearch['heldValues'] {

@@ -10,7 +10,7 @@ import { searchKeys } from '#core/keyspace/searchKeys';
 import { isShortLived } from '#core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { collectPage, type Listed } from '../../listed';
-import { timeOfRevision } from '../../revisionTimes';
+import { timesOfRevisions } from '../../revisionTimes';
 import { keyQuery } from '../../search/shared/keyQuery';
 import { noMatchReason } from '../../search/shared/noMatchReason';
 import type { Source } from '../../source';
@@ -23,8 +23,6 @@ export interface DeletedSelection {
   readonly prefix: Uint8Array;
   /** `text` is what the user has typed; empty for all keys. */
   readonly filter?: { readonly text: string; readonly matches: (key: Uint8Array) => boolean } | undefined;
-  /** The only group, whose keys each have their own row. `keys` are in the notation of `keyText`. */
-  readonly opened?: { readonly name: string; readonly connectionId: string; readonly keys: ReadonlySet<string> };
   /** True if each key has its own row, with the revision of its last value. */
   readonly listsKeys?: boolean | undefined;
   readonly hasRoutine?: boolean | undefined;
@@ -54,6 +52,8 @@ export interface TimedRow extends DeletedRow {
 export interface SelectOptions extends CallOptions {
   /** Returns the source of a connection; undefined if it is no longer open. */
   readonly findSource: (connectionId: string) => Source | undefined;
+  /** True for a page, which shows its rows first, and then calls {@link addTimes} for those on screen. */
+  readonly skipsTimes?: boolean | undefined;
 }
 
 /**
@@ -89,7 +89,7 @@ export async function selectDeleted(
   return {
     selection,
     rows,
-    listed: { ...page, items: await addTimes(page.items, search.times, options) },
+    listed: { ...page, items: options.skipsTimes ? page.items : await addTimes(search, page.items, options) },
     routine: matching.reduce((sum, row) => sum + (isListed(row) ? 0 : row.keys.length), 0),
     hint: noMatch?.reason,
     existing,
@@ -111,44 +111,51 @@ function findMatchingRows(
   { sources, etcdPrefixes }: DeletedSearch,
   selection: DeletedSelection,
 ): readonly DeletedRow[] {
-  const { prefix, opened, listsKeys } = selection;
+  const { prefix, listsKeys } = selection;
   const matches = createKeyTest(selection, etcdPrefixes);
-  const groups = deletedRows(
-    sources.filter(({ connectionId }) => !opened || connectionId === opened.connectionId),
-    key => startsWithBytes(key, prefix) && (!opened || opened.keys.has(keyText(key))),
-    etcdPrefixes,
-  );
+  const groups = deletedRows(sources, key => startsWithBytes(key, prefix), etcdPrefixes);
   const rows = groups.flatMap(group => {
     const isWhole = group.cause
       ? matches(group.cause.key)
       : !selection.filter?.text && group.keys.every(({ key }) => matches(key));
-    if (isWhole && !opened && !listsKeys) {
+    if (isWhole && !listsKeys) {
       return [group];
     }
     const keys = isWhole ? group.keys : group.keys.filter(({ key }) => matches(key));
-    return keys.map(each => ({ ...group, ...groupOf([each], each, group.isRoutine) }));
+    return splitRow(group, keys);
   });
   return sortRows(rows);
+}
+
+/** Returns a row for each of some keys of a group. */
+export function splitRow(group: DeletedRow, keys = group.keys): readonly DeletedRow[] {
+  return keys.map(each => ({ ...group, ...groupOf([each], each, group.isRoutine) }));
 }
 
 /** Each time can take several reads. Further rows show their revision instead. */
 const maxTimedRows = 200;
 
-async function addTimes(
+/** Returns the rows with the times of their deletions, and remembers these in the search. Never rejects. */
+export async function addTimes(
+  { times }: DeletedSearch,
   rows: readonly DeletedRow[],
-  times: DeletedSearch['times'],
   { findSource, signal }: SelectOptions,
 ): Promise<TimedRow[]> {
-  const timed: TimedRow[] = [];
-  for (const row of rows) {
-    const id = `${row.source.connectionId} ${row.revision}`;
-    const reader = findSource(row.source.connectionId)?.reader;
-    if (reader && timed.length < maxTimedRows && !times.has(id)) {
-      times.set(id, await timeOfRevision(reader, row.revision, { signal, isExact: true }));
+  const unknown = rows.slice(0, maxTimedRows).filter(row => !times.has(nameDeletion(row)));
+  for (const [source, ofSource] of groupBy(unknown, row => row.source)) {
+    const reader = findSource(source.connectionId)?.reader;
+    const revisions = ofSource.map(({ revision }) => revision);
+    const found = reader && (await timesOfRevisions(reader, revisions, { signal, isExact: true }));
+    for (const row of ofSource) {
+      times.set(nameDeletion(row), found?.get(row.revision));
     }
-    timed.push({ ...row, time: times.get(id) });
   }
-  return timed;
+  return rows.map(row => ({ ...row, time: times.get(nameDeletion(row)) }));
+}
+
+/** Returns the name of a row in `DeletedSearch.times`. */
+export function nameDeletion({ source, revision }: Pick<DeletedRow, 'source' | 'revision'>): string {
+  return `${source.connectionId} ${revision}`;
 }
 
 /** A group of deletions, and the source to restore it from. */
