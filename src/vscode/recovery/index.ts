@@ -2,6 +2,6 @@
 
 export { compareSelected } from './compare/compareSelected';
 export { comparisonPage } from './compare/comparisonPage';
-export { deletedPage } from './deleted/deletedPage';
+export { DeletedList } from './deleted/deletedList';
 export { openLog } from './deleted/openLog';
 export { restoreFrom, restoreRevision } from './restore/formerKeys';

@@ -3,6 +3,7 @@ import type { Disposable } from '#core/base/disposable';
 import { registerCommands } from '../shared/commandRegistry';
 import { registerReport } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
+import { deletedLists } from '../shared/writeLists/historyList';
 
 const load = () => import('.');
 
@@ -11,11 +12,11 @@ const recoveryCommands = ['compareSelected', 'restoreFrom', 'restoreRevision', '
 
 /** Registers the commands that compare two states, find deleted keys, read a write-ahead log and restore keys. */
 export function register(services: Services): Disposable {
+  deletedLists.create = async owner => new (await load()).DeletedList(owner);
   return vscode.Disposable.from(
     registerCommands(services, recoveryCommands, async (name, target, selected) =>
       (await load())[name](services, target, selected),
     ),
     registerReport(services, 'compareWith', 'comparison', async () => (await load()).comparisonPage(services)),
-    registerReport(services, 'showDeletedKeys', 'deleted', async () => (await load()).deletedPage(services)),
   );
 }
