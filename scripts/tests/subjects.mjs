@@ -46,6 +46,7 @@ const subjects = {
       'core/kubernetes/diff',
       'core/kubernetes/fieldBlame',
       'firstHour',
+      'revertedChanges',
       'values/blame',
       'values/blamedDocuments',
       'writers',

@@ -9,6 +9,7 @@ import {
   editorTab,
   editorTitle,
   explorer,
+  historyLine,
   inAdvanced,
   inCheck,
   inConnection,
@@ -135,7 +136,7 @@ export const commandList = {
     title: 'Open Key',
     icon: 'go-to-file',
     palette: false,
-    menus: [watchedEvent('1_open@1'), keyspace.row('1_open@1', is('key', 'gone'), one)],
+    menus: [watchedEvent('1_open@1'), historyLine('3_key@1', 'open'), keyspace.row('1_open@1', is('key', 'gone'), one)],
   },
   searchKeys: {
     title: 'Search Keys…',
@@ -152,6 +153,7 @@ export const commandList = {
     palette: [isKeyDocument],
     menus: [
       watchedEvent('1_open@2'),
+      historyLine('3_key@2', 'reveal'),
       search.row('1_open@1', one),
       editorTitle('1_open@1', isKeyDocument),
       editorTab('2_files@1', isKeyDocument),
@@ -160,7 +162,12 @@ export const commandList = {
   copyKey: {
     title: 'Copy Key',
     palette: false,
-    menus: [watchedEvent('5_copy@1'), search.row('3_copy@1'), keyspace.row('5_more@0', is('key', 'prefix'))],
+    menus: [
+      watchedEvent('5_copy@1'),
+      historyLine('3_key@4', 'copyKey'),
+      search.row('3_copy@1'),
+      keyspace.row('5_more@0', is('key', 'prefix')),
+    ],
     keybinding: { key: 'ctrl+c', mac: 'cmd+c', args: 'focused', when: keyspace.hasFocus },
   },
   copyName: { title: 'Copy Name', palette: false, menus: [inCopy('5_copy@2', is('key', 'prefix'))] },
@@ -511,9 +518,14 @@ export const commandList = {
     menus: [keyspace.row('4_compare@1', is('key', 'prefix'), several), search.row('3_compare@1', several)],
   },
   restoreRevision: {
-    title: 'Restore This Revision…',
+    title: 'Restore This Version…',
     palette: [isKeyDocument],
-    menus: [editorTitle('2_past@2', isKeyDocument, isEarlierRevision)],
+    menus: [editorTitle('2_past@2', isKeyDocument, isEarlierRevision), historyLine('2_change@2', 'restoreVersion')],
+  },
+  revertChange: {
+    title: 'Revert This Change…',
+    palette: false,
+    menus: [historyLine('2_change@1', 'revert', 'restore')],
   },
   showDashboard: {
     title: 'Show Members',
@@ -580,15 +592,15 @@ export const commandList = {
     icon: 'history',
     menus: [
       watchedEvent('1_open@3'),
+      historyLine('3_key@3', 'showHistory'),
       keyspace.row('1_open@5', is('key', 'gone', 'prefix'), one),
       keyspace.row('2_open@6', is('connection')),
       editorTitle('1_open@5', isKeyDocument),
       editorTab('2_files@3', isKeyDocument),
     ],
   },
-  // History… leads to the next four.
-  whatChanged: { title: 'History of All Keys', palette: false },
-  showKeyHistory: { title: 'History of a Key…', palette: false },
+  // History… leads to the next three.
+  whatChanged: { title: 'Why: Find Problems and Their Causes', palette: false },
   showDeletedKeys: { title: 'History of Deleted Keys', palette: false },
   browseAtRevision: { title: 'Browse at Revision…', palette: false },
   showBlame: { title: 'Show Blame', palette: [isKeyDocument], menus: [editorTitle('1_open@5', isKeyDocument)] },
@@ -596,13 +608,17 @@ export const commandList = {
     title: 'Compare with Previous',
     icon: 'diff',
     palette: false,
-    menus: [watchedEvent('2_compare@1')],
+    menus: [watchedEvent('2_compare@1'), historyLine('1_compare@1', 'compare')],
   },
   compareWithCurrent: {
     title: 'Compare with Current',
     icon: 'diff',
     palette: false,
-    menus: [watchedEvent('2_compare@2'), editorTitle('2_past@1', isKeyDocument, isEarlierRevision)],
+    menus: [
+      watchedEvent('2_compare@2'),
+      historyLine('1_compare@2', 'compareWithNow'),
+      editorTitle('2_past@1', isKeyDocument, isEarlierRevision),
+    ],
   },
   browseNow: {
     title: 'Back to Current Revision',

@@ -95,6 +95,11 @@ export const explorer = placeIn('explorer/context');
 export const member = placeInPage(panels.pages, 'member', 'isWritable');
 export const watchedEvent = placeInPage(panels.watch, 'event');
 
+/** Returns the place in the menu of a line of History, for the lines that have one of these actions. */
+export function historyLine(group: MenuPlace['group'], ...actions: readonly string[]): MenuPlace {
+  return placeInPage(panels.pages, 'write')(group, `lineActions =~ /\\b(${actions.join('|')})\\b/`);
+}
+
 /**
  * Returns the place in the menu of a table for an entry in the menu of the tree; undefined if no row of a key or a
  * directory has that entry. The page gives its rows the context that those of the tree have, so the conditions and the

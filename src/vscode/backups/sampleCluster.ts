@@ -43,7 +43,7 @@ export async function openSample(services: SnapshotServices, kind: unknown): Pro
   await openSnapshots.add(entry);
   await connections.connect(connectionId);
   if (isIncident) {
-    await vscode.commands.executeCommand(commands.showHistory, { connectionId });
+    await vscode.commands.executeCommand(commands.whatChanged, { connectionId });
   } else {
     await vscode.commands.executeCommand(commands.showSnapshotStatus, { connectionId });
   }

@@ -12,7 +12,7 @@ import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { givenTarget } from '../shared/targets/commandTarget';
 import { titleOfDocument } from '../shared/targets/documentTitle';
-import { isConnectionTarget, isKeyTarget } from '../shared/targets/keyTarget';
+import { isKeyTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
 
 /** In bytes. Parsing a larger value would delay its diff. */
@@ -20,15 +20,6 @@ const maxSearched = 64 * 1024;
 
 /** A value or a diff opens beside the page, so that the user can go through its rows. */
 export const besidePage = { preview: true, preserveFocus: true, viewColumn: vscode.ViewColumn.Beside } as const;
-
-/**
- * Shows the history of a key, a prefix or a connection. Without a target, that of the key in the active editor, if
- * there is one.
- */
-export async function showHistory(given: unknown): Promise<unknown> {
-  const target = isConnectionTarget(given) ? given : givenTarget(given);
-  return vscode.commands.executeCommand(isKeyTarget(target) ? commands.showKeyHistory : commands.whatChanged, target);
-}
 
 /**
  * Shows the keyspace at an earlier revision in the tree: that of a write in the history, or one that the user enters.
@@ -69,7 +60,7 @@ export async function browseNow(services: Services): Promise<void> {
 }
 
 /** Opens the key at the revision of a row. For a deletion, opens the value before it. */
-export async function openRevision(row: RevisionRow): Promise<void> {
+async function openRevision(row: RevisionRow): Promise<void> {
   const shown = row.written.type === 'put' ? row.written : row.previous;
   if (!shown) {
     void showInformationMessage(

@@ -1,6 +1,6 @@
 /** What `register.ts` loads on first use. */
 
-export { browseAtRevision, browseNow, compareWithCurrent, showHistory } from './historyCommands';
-export { KeyHistories } from './keyHistories';
+export { browseAtRevision, browseNow, compareWithCurrent } from './historyCommands';
+export { HistoryPages } from './historyPages';
 export { openAuditLog } from './openAuditLog';
-export { whatChangedPage, whyPage } from './whatChanged/whatChangedPage';
+export { chooseObject, whyPage } from './whatChanged/whyPage';

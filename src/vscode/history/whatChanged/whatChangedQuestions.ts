@@ -15,7 +15,7 @@ type Span = Pick<TimelineInput, 'from' | 'since' | 'until'>;
  * a connection.
  */
 export async function askSpan({ connections }: Services, connection: Connection): Promise<Span | undefined> {
-  const title = l10n.t("History of '{0}'", shortened(connection.configuration.name));
+  const title = l10n.t("Changes of '{0}'", shortened(connection.configuration.name));
   const recent = [
     { label: l10n.t('The Last 30 Minutes'), span: { since: '30m' } },
     { label: l10n.t('The Last 5 Minutes'), span: { since: '5m' } },
@@ -54,7 +54,7 @@ export async function askSpan({ connections }: Services, connection: Connection)
 
 /** Asks for one filter, and returns the input with it. An empty text removes it. */
 export async function askFilter(input: TimelineInput): Promise<TimelineInput | undefined> {
-  const title = l10n.t('Filter History');
+  const title = l10n.t('Filter Changes');
   const filters = [
     { name: 'namespace', label: l10n.t('Namespace'), example: 'kube-system' },
     { name: 'resource', label: l10n.t('Resource'), example: 'deployments' },

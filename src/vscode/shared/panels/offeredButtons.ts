@@ -51,7 +51,7 @@ function listButtons<Own extends Button>(view: ReportView<Own>): readonly Report
       ...(treemap ? listAreaButtons(treemap.root) : []),
     ],
   );
-  const all = [...view.actions, ...(view.filters ?? []), view.finder, ...(view.verdictActions ?? []), ...inSections];
+  const all = [...view.actions, view.finder, ...(view.verdictActions ?? []), ...inSections];
   return all.flatMap(button => (button ? [button] : []));
 }
 

@@ -8,8 +8,8 @@ import { shortened } from '#report/messageText';
 import { type Connection, isKine } from '../connections/connection';
 
 export interface PageEntry {
-  /** Where its link is. The filters of `history` lead to each other, and share the link History. */
-  readonly place: 'strip' | 'menu' | 'history';
+  /** Where its link is. */
+  readonly place: 'strip' | 'menu';
   /** The text of its link, and the title of the tab while it is shown. */
   readonly label: () => string;
   /** The command that opens the page. A page without one has a link only while it is open. */
@@ -23,8 +23,6 @@ export interface PageEntry {
 const isEtcd = (connection: Connection) => isCluster(connection) && !isKine(connection);
 const isSnapshot = (connection: Connection) => sourceKind(connection) === 'snapshot';
 
-const history = () => l10n.t('History');
-
 /** The pages, in the order of their links. */
 const pages = {
   health: { place: 'strip', label: () => l10n.t('Overview'), command: 'showOverview', applies: isCluster },
@@ -37,14 +35,12 @@ const pages = {
   dashboard: { place: 'strip', label: () => l10n.t('Members'), command: 'showDashboard', applies: isEtcd },
   healthCheck: { place: 'strip', label: () => l10n.t('Health'), command: 'runHealthCheck', applies: isCluster },
   encryptionAudit: { place: 'strip', label: () => l10n.t('Encryption'), command: 'auditEncryption' },
-  timeline: { place: 'strip', label: history, command: 'showHistory' },
-  revisions: { place: 'history', label: history },
-  deleted: { place: 'history', label: history },
+  history: { place: 'strip', label: () => l10n.t('History'), command: 'showHistory' },
   space: { place: 'strip', label: () => l10n.t('Space'), command: 'analyzeSpace' },
   backups: { place: 'strip', label: () => l10n.t('Backups'), command: 'checkBackups', applies: isCluster },
   restorePlan: { place: 'strip', label: () => l10n.t('Restore Plan'), command: 'planRestore', applies: isSnapshot },
   diagnose: { place: 'menu', label: () => l10n.t('Diagnosis'), command: 'diagnose', applies: isCluster },
-  why: { place: 'menu', label: () => l10n.t('Why Unhealthy') },
+  why: { place: 'menu', label: () => l10n.t('Why'), command: 'whatChanged' },
   load: { place: 'menu', label: () => l10n.t('Load'), command: 'measureLoad', applies: isEtcd },
   memberChange: { place: 'menu', label: () => l10n.t('Change Members') },
   access: { place: 'menu', label: () => l10n.t('Access'), command: 'showAccess', applies: isEtcd },
@@ -114,7 +110,7 @@ export function navigationOf(
   return {
     strip: listPages('strip', connection).map(link),
     menu: listPages('menu', connection, open).map(link),
-    marked: pageList[page].place === 'history' ? 'timeline' : page,
+    marked: page,
     back: back && link(back),
   };
 }

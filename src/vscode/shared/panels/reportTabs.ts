@@ -92,8 +92,6 @@ export interface ReportKind<T, Own extends Button = never> {
   readonly closed?: (tab: ReportTab<T>) => void;
   /** True if nothing in the report works once its connection is removed. */
   readonly closesWithConnection?: boolean;
-  /** True if the report says when this window has changed keys since its `takenAt`. */
-  readonly isOutdatedByWrites?: boolean;
 }
 
 /** What a tab keeps for the next window. */
@@ -110,9 +108,6 @@ interface OpenTab<T, Own extends Button> {
   tab: ReportTab<T | typeof lost>;
   /** Why the result could not be replaced with a new one. */
   failure?: string | undefined;
-  /** When this window has last changed keys of the connection, in milliseconds since 1970. */
-  writtenAt?: number;
-  isActing?: boolean;
   /** What the page shows. It is left alone if nothing has changed, so that selected text stays selected. */
   shown?: ShownView<Own>;
 }
@@ -146,17 +141,6 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
     if (kind.closesWithConnection) {
       const closeRemoved = () => [...this.open.keys()].filter(id => !connections.find(id)).map(id => this.close(id));
       this.disposables.add(connections.onDidChangeList(closeRemoved));
-    }
-    if (kind.isOutdatedByWrites) {
-      const noteWrite = (connectionId: string) => {
-        const entry = this.open.get(connectionId);
-        // An action of the report itself is followed by a new result.
-        if (entry && !entry.isActing) {
-          entry.writtenAt = Date.now();
-          this.update(connectionId);
-        }
-      };
-      this.disposables.add(services.keyChanges.event(({ connectionId }) => noteWrite(connectionId)));
     }
   }
 
@@ -311,14 +295,13 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
     }
   }
 
-  private viewOf({ tab, failure: reason, writtenAt = 0 }: OpenTab<T, Own>): ReportView<Own> {
+  private viewOf({ tab, failure: reason }: OpenTab<T, Own>): ReportView<Own> {
     if (!hasContent(tab)) {
       return this.kind.lostView?.(tab.name) ?? lostView(this.kind.title ?? this.titleOfTab(tab.name), tab.name);
     }
     const view = this.kind.view(tab);
     if (reason === undefined) {
-      const outdated = `${l10n.t('Keys have changed since this search. Search again.')} `;
-      return writtenAt > (view.takenAt ?? writtenAt) ? { ...view, notice: [outdated, ...(view.notice ?? [])] } : view;
+      return view;
     }
     const time = dateTimeText(tab.takenAt, textLanguage);
     return {
@@ -338,7 +321,6 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
     if (!button) {
       return;
     }
-    entry.isActing = true;
     try {
       await this.press(button, entry, row);
     } catch (error) {
@@ -346,8 +328,6 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
         this.services.log.error(`${this.panel}: ${button.id}`, error);
         showError(this.services, error);
       }
-    } finally {
-      entry.isActing = false;
     }
   }
 

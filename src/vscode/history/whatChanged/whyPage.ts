@@ -1,4 +1,3 @@
-import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Answer } from '#capabilities/answer';
@@ -15,7 +14,6 @@ import {
 import { knownRegistries } from '#capabilities/knownRegistries';
 import { parseTime } from '#capabilities/resolveRevision';
 import { runCapability } from '#capabilities/runCapability';
-import { areSameClusters } from '#capabilities/sameCluster';
 import type { Source } from '#capabilities/source';
 import { localTime } from '#capabilities/timeSpanTexts';
 import { emptyBytes } from '#core/base/bytes';
@@ -23,34 +21,30 @@ import { hasCode } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { TimelineLine, TimelineWrite } from '#core/inspection/changeTimeline';
 import { keyText } from '#core/keyspace/keyText';
-import { readablePrefixes } from '#core/keyspace/readableKeyspace';
 import { commands } from '#manifest/commands';
 import { about, type ButtonAbout } from '#report/buttons';
-import { sshHosts } from '#report/connectionConfiguration';
 import { errorSentence } from '#report/errors/errorSentences';
-import { lastSegment, prefixFromInput } from '#report/keyInput';
+import { lastSegment } from '#report/keyInput';
 import { numberText, shortened } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
 import { jsonText } from '#report/writers/dataFormats';
-import { fetchLog } from '#sources/tunnels/fetchLog';
-import { onFirstHost } from '#sources/tunnels/severalHosts';
 import { findAuditLog } from '../../shared/connections/auditLogSettings';
-import { connectedSource, otherFiles, readableParts } from '../../shared/connections/connectedSource';
-import { programTools } from '../../shared/connections/remotePrompts';
+import { connectedSource } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
-import { askForFile } from '../../shared/dialogs/saveText';
+import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import { pickKey } from '../../shared/keyPicker/keyPicker';
-import { historyFrame } from '../../shared/panels/historyFrame';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import { withWindowHost } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { missingUri, uriFromKey } from '../../shared/targets/keyUri';
 import { requireGeneration } from '../../shared/writes/confirmChange';
+import { fetchAndOpenLog, findFilesOfCluster, findReadablePart } from '../earlierSources';
 import { besidePage } from '../historyCommands';
 import { openAuditLog } from '../openAuditLog';
+import { revertAt } from '../writeActions';
 import { askFilter, askSpan } from './whatChangedQuestions';
 
 interface ShownTimeline {
@@ -74,39 +68,64 @@ interface ShownTimeline {
 type PageButton = TimelineButton | ButtonAbout<'readLog', string>;
 type TimelineKind = ReportKind<ShownTimeline | Outage, PageButton>;
 
-const title = l10n.t('History');
-const maxPrefixes = 100;
+const title = l10n.t('Why');
 /** How far back the journal is shown if the span has no start time, in milliseconds. */
 const halfDay = 12 * 3_600_000;
 const maxJournal = 100;
 const firstLines = 30;
 const noSpan = { from: undefined, since: undefined, until: undefined };
 
-/** The page History of a cluster or a prefix. Each line opens its writes, and each write opens its diff. */
-export function whatChangedPage(services: Services): TimelineKind {
+/**
+ * The page Why, which ranks the changes that can have caused a problem: that of an object, or all problems of a cluster
+ * or a prefix. Each line opens its writes, and each write opens its diff.
+ */
+export function whyPage(services: Services): TimelineKind {
   return {
     ...timelinePage(services),
     title,
-    run: async target => {
-      const connection = await chooseConnection(services, target, { title });
-      if (!connection) {
-        return undefined;
-      }
-      const { configuration } = connection;
-      let prefix: string | undefined;
-      try {
-        prefix = await readablePrefix(services, configuration.id);
-      } catch (error) {
-        const journal = (await services.journal()).entriesOf(configuration.id).slice(-maxJournal);
-        if (journal.length === 0 || configuration.file || hasCode(error, 'cancelled', 'auth.permissionDenied')) {
-          throw error;
-        }
-        return { configuration, content: { sentence: errorSentence(error, services.connections), journal } };
-      }
-      const input = await chooseFirstInput(services, configuration.id, target);
-      return { configuration, content: await read(services, configuration.id, { input: { prefix, ...input } }) };
-    },
+    run: target => (isKeyTarget(target) ? explainObject(services, target) : explainCluster(services, target)),
   };
+}
+
+/** Returns the object of a row or an editor, or one that the user names. Undefined if the user closes a question. */
+export async function chooseObject(services: Services, given: unknown): Promise<KeyTarget | undefined> {
+  const target = givenTarget(given);
+  const connection = await chooseConnection(services, target ?? given, { title: whyCapability.title });
+  if (!connection) {
+    return undefined;
+  }
+  const { configuration } = connection;
+  const picked = target ?? (await pickKey(services, configuration, { title: whyCapability.title, use: 'past' }));
+  return isKeyTarget(picked) ? { connectionId: configuration.id, key: picked.key } : undefined;
+}
+
+async function explainObject(services: Services, { connectionId, key }: KeyTarget) {
+  const { configuration } = await connectedSource(services.connections, connectionId);
+  return { configuration, content: await read(services, connectionId, { input: {}, object: keyText(key) }) };
+}
+
+async function explainCluster(services: Services, target: unknown) {
+  const connection = await chooseConnection(services, target, { title });
+  if (!connection) {
+    return undefined;
+  }
+  const { configuration } = connection;
+  let part: Uint8Array | undefined;
+  try {
+    part = await findReadablePart(services, configuration.id, emptyBytes);
+    await (await services.connections.reader(configuration.id)).range({
+      ...prefixRange(part ?? emptyBytes),
+      countOnly: true,
+    });
+  } catch (error) {
+    const journal = (await services.journal()).entriesOf(configuration.id).slice(-maxJournal);
+    if (journal.length === 0 || configuration.file || hasCode(error, 'cancelled', 'auth.permissionDenied')) {
+      throw error;
+    }
+    return { configuration, content: { sentence: errorSentence(error, services.connections), journal } };
+  }
+  const input = { prefix: part && keyText(part), ...(await chooseFirstInput(services, configuration.id, target)) };
+  return { configuration, content: await read(services, configuration.id, { input }) };
 }
 
 /** A Kubernetes cluster writes so much that only its recent and important changes are of use. */
@@ -121,33 +140,11 @@ async function chooseFirstInput({ connections }: Services, id: string, target: u
   return source.store ? { since: '30m' } : {};
 }
 
-/** The same page for one object: that of a row or an editor, or one that the user names. */
-export function whyPage(services: Services): TimelineKind {
-  return {
-    ...timelinePage(services),
-    title: whyCapability.title,
-    run: async given => {
-      const target = givenTarget(given);
-      const connection = await chooseConnection(services, target ?? given, { title: whyCapability.title });
-      const picked =
-        target ??
-        (connection &&
-          (await pickKey(services, connection.configuration, { title: whyCapability.title, use: 'past' })));
-      const object = isKeyTarget(picked) && keyText(picked.key);
-      if (!connection || !object) {
-        return undefined;
-      }
-      const { configuration } = connection;
-      return { configuration, content: await read(services, configuration.id, { input: {}, object }) };
-    },
-  };
-}
-
 function timelinePage(services: Services): Pick<TimelineKind, 'icon' | 'exported' | 'view' | 'act'> {
   return {
     icon: 'eye',
     exported: {
-      title: l10n.t('Export History'),
+      title: l10n.t('Export Changes'),
       suffix: 'changes',
       formats: content =>
         'answer' in content
@@ -205,8 +202,10 @@ async function act(
       return again(await askFilter(input));
     case 'openAuditLog':
       return again((await openAuditLog(services, { connectionId })) ? input : undefined);
-    case 'fetchLog':
-      return fetchAndRead(services, connectionId, content);
+    case 'fetchLog': {
+      const logId = await fetchAndOpenLog(services, connectionId);
+      return logId === undefined ? undefined : read(services, connectionId, { ...content, sourceId: logId });
+    }
     case 'readLog':
       return read(services, connectionId, { ...content, sourceId: button[about] });
     case 'openChanged': {
@@ -218,66 +217,24 @@ async function act(
       await openWrite(services, sourceId, content, button[about]);
       return undefined;
     case 'browseWrite':
-    case 'restorePrevious': {
+    case 'restoreDeleted': {
       const { key, revision, action } = button[about];
-      const isRestore = button.id === 'restorePrevious';
-      const target = {
-        connectionId: sourceId,
-        key,
-        revision: isRestore || action === 'deleted' ? revision - 1n : revision,
-      };
+      const target = { connectionId: sourceId, key, revision: action === 'deleted' ? revision - 1n : revision };
+      const command = button.id === 'restoreDeleted' ? commands.restoreRevision : commands.browseAtRevision;
       requireGeneration(services.connections, sourceId, content.generation);
-      await vscode.commands.executeCommand(isRestore ? commands.restoreRevision : commands.browseAtRevision, target);
+      await vscode.commands.executeCommand(command, target);
       return undefined;
     }
+    case 'revertWrite':
+      requireGeneration(services.connections, sourceId, content.generation);
+      await revertAt(services, { connectionId, sourceId }, button[about]);
+      return undefined;
     case 'rebuildBefore': {
       const revision = button[about].revision - 1n;
       await vscode.commands.executeCommand(commands.rebuildSnapshot, { connectionId: sourceId, revision });
       return undefined;
     }
   }
-}
-
-/** Copies the write-ahead log through ssh, opens it, and asks it the same question. */
-async function fetchAndRead(
-  services: Services,
-  connectionId: string,
-  content: ShownTimeline,
-): Promise<ShownTimeline | undefined> {
-  const { connections, log } = services;
-  const { ssh, name = '' } = connections.find(connectionId)?.configuration ?? {};
-  const file = await askForFile({
-    title: l10n.t('Save the Write-Ahead Log, Which Contains Every Secret'),
-    name: `${name}-member`,
-    ending: 'tgz',
-    format: l10n.t('Archives'),
-    // Not the workspace, so that it does not end up in a repository.
-    folder: vscode.Uri.file(homedir()),
-  });
-  if (!file) {
-    return undefined;
-  }
-  await onFirstHost(sshHosts({ ssh }), host =>
-    withCancellableProgress(l10n.t('Fetching the write-ahead log from {0}', shortened(host)), (_report, signal) =>
-      fetchLog(host, file.fsPath, programTools(log), signal),
-    ),
-  );
-  await vscode.commands.executeCommand(commands.openSnapshot, file);
-  const { id } =
-    connections.all.find(({ configuration }) => configuration.file?.path === file.fsPath)?.configuration ?? {};
-  return id === undefined ? undefined : read(services, connectionId, { ...content, sourceId: id });
-}
-
-/**
- * Returns the first readable prefix of a user who cannot read all keys, because a timeline reads a single range.
- * @throws EtcdscopeError `auth.permissionDenied` if there is none.
- */
-async function readablePrefix({ connections }: Services, id: string): Promise<string | undefined> {
-  const everything = prefixRange(emptyBytes);
-  const parts = await readableParts(connections, id);
-  const first = readablePrefixes(everything, parts ?? [], maxPrefixes).find(({ rangeEnd }) => rangeEnd);
-  await (await connections.reader(id)).range({ ...(first ?? everything), countOnly: true });
-  return first && keyText(first.key);
 }
 
 async function read(
@@ -299,12 +256,10 @@ async function read(
   const [from = Date.now() - halfDay, to = Date.now()] = [input.since, input.until].map(text => parseTime(text ?? ''));
   const entries = object === undefined ? (await services.journal()).entriesOf(id) : [];
   const journal = entries.filter(({ time }) => time >= from && time <= to).slice(-maxJournal);
-  let wal: ShownTimeline['wal'];
   const isShort =
     !timeline.earlier && (timeline.gap || timeline.isSinceUnknown || (!input.since && timeline.since > 1n));
-  for (const file of source.store && isShort ? otherFiles(services.connections, id) : []) {
-    wal = file.kind === 'wal' && (await areSameClusters(file, source)) ? file.configuration : wal;
-  }
+  const files = isShort ? await findFilesOfCluster(services, source) : [];
+  const wal = files.findLast(({ kind }) => kind === 'wal')?.configuration;
   const { generation } = source;
   return {
     input,
@@ -317,10 +272,8 @@ async function read(
   };
 }
 
-function viewOf({ input, object, answer, opened, wal, readAt }: ShownTimeline): ReportView<PageButton> {
-  const { result } = answer;
-  const scope = { prefix: prefixFromInput(input.prefix ?? '') };
-  const report = object === undefined ? { ...answer.report, ...historyFrame('changes', scope) } : answer.report;
+function viewOf({ answer, opened, wal, readAt }: ShownTimeline): ReportView<PageButton> {
+  const { result, report } = answer;
   if (opened) {
     return { ...report, ...writesView(result, opened) };
   }
