@@ -58,7 +58,7 @@ describe('the first hour, without a cluster', () => {
     // On a busy machine, a click can get lost, probably because VS Code replaces the lens at that moment.
     await eventually('the click to open the history', async () => {
       await lens.click();
-      return historyRow(page, '1,198')
+      return historyRow(page, 'restarted')
         .waitFor({ timeout: 10_000 })
         .then(
           () => true,

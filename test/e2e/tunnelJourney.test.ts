@@ -18,6 +18,7 @@ import {
   startSshServer,
 } from '#test/support/reach/sshServer';
 import { closeAllEditors } from './support/editor';
+import { historyRow } from './support/history';
 import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';
@@ -120,7 +121,7 @@ describe('a cluster that only ssh and kubectl reach', function () {
     await panelPage(page).getByRole('button', { name: 'Fetch Write-Ahead Log…' }).click();
     await screenshot('ssh 8 compacted');
     await enterPath(page, sshd.home, 'member.tgz', 'pki');
-    await panelPage(page).getByText('/greeting: hi → hello').first().waitFor();
+    await historyRow(page, /greeting.*hi → hello/).waitFor();
     await screenshot('ssh 9 fetched');
   });
 

@@ -67,15 +67,9 @@ const listQuestions = ({
   get: { input: { key: 'deployments -A', limit: defaultLimit } },
   list: { input: { prefix: deployments } },
   search: { input: { text: 'collector' } },
-  changes: { input: isLive ? { since: '30m' } : {}, command: 'showHistory', varies: 'rows' },
-  deleted: { command: 'showDeletedKeys' },
+  changes: { input: isLive ? { since: '30m' } : {}, command: 'whatChanged', varies: 'rows' },
   why: { input: { key: deployment }, target: { key: bytesFromText(deployment) }, varies: 'rows' },
-  history: {
-    input: { key: deployment },
-    command: 'showHistory',
-    target: { key: bytesFromText(deployment) },
-    varies: 'rows',
-  },
+  history: { input: { key: deployment }, varies: 'rows' },
   blame: { input: { key: deployment }, varies: 'rows' },
   diff: {
     // A tab lists more rows than a page has.
@@ -106,6 +100,9 @@ const withoutReport: readonly CapabilityName[] = [
   // integration/browse/liveTable.test.ts compares its table.
   'get',
   'list',
+  // history/historyPage.test.ts compares the lines of these two.
+  'history',
+  'deleted',
   'locks',
   'search',
   'blame',

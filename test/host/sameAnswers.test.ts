@@ -18,7 +18,8 @@ import { repositoryRoot } from '#test/support/repositoryRoot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { snapshotEntry } from '#vscode/backups/snapshotEntry';
 import { answering, scriptDialogs } from './scriptedDialogs';
-import { showComparison, shownReport, waitForReportText, waitForViewText } from './shownParts';
+import { showDeleted, untilHistory } from './shownHistory';
+import { showComparison, waitForViewText } from './shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
@@ -175,11 +176,9 @@ describe('a window and a terminal', function () {
     const path = await saveSnapshot('unused.db');
     const { keys, page } = await jsonInTerminal('deleted', '--prefix', prefix, '--snapshot', path);
     assert.ok(page.total > 0, 'etcd has not yet overwritten all pages');
-    await inWindow(commands.showDeletedKeys, { connectionId: await openFile(path), prefix: bytesFromText(prefix) });
-    await eventually('the same number', () =>
-      assert.equal(shownReport()?.verdict.sentence, `${page.total} deleted keys were found`),
-    );
-    assert.match(String(shownReport()?.sections[0]?.table?.rows), /in an unused part of the file/);
+    const shown = await showDeleted({ connectionId: await openFile(path), prefix: bytesFromText(prefix) });
+    assert.equal(shown.headline, `${page.total} deleted keys were found`);
+    assert.match(shown.text, /in an unused part of the file/);
     const restored = await inTerminal('restore', keys[0].key, '--from', path, '--yes');
     assert.match(restored.stdout, /CAN BE OUTDATED.*Restored/s);
   });
@@ -206,7 +205,7 @@ describe('a window and a terminal', function () {
       await untilConnected('restored');
       await openFile(abandoned);
       await inWindow(commands.showHistory, { connectionId: 'restored', key });
-      await waitForReportText(/was not used: it has different writes at the same revisions/);
+      await untilHistory(/was not used: it has different writes at the same revisions/);
       const history = await jsonInTerminal('history', '/flag', '--from', abandoned, `--endpoints=${etcd.endpoints}`);
       assert.deepEqual([history.writes.length, history.disagreeing], [2, [abandoned]]);
       const earlier = await jsonInTerminal('history', '/flag', '--from', backup, `--endpoints=${etcd.endpoints}`);

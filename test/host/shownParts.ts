@@ -130,9 +130,7 @@ export function pressButton(label: string | RegExp) {
       ...(table?.rowButtons?.flat() ?? []),
       ...findings.flatMap(({ action, nextActions = [] }) => (action ? [action, ...nextActions] : [])),
     ]);
-    const all = [...view.actions, ...(view.filters ?? []), ...(view.verdictActions ?? []), ...inSections].filter(
-      each => each !== null,
-    );
+    const all = [...view.actions, ...(view.verdictActions ?? []), ...inSections].filter(each => each !== null);
     const { id } =
       all.find(each => (typeof label === 'string' ? each.label === label : label.test(each.label))) ??
       assert.fail(all.map(each => each.label).join('\n'));

@@ -9,7 +9,7 @@ import { openEtcd } from '#core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { zipOf } from '#test/support/zipOf';
-import { showDeleted } from '../support/history';
+import { historyRow, pressLineButton, showDeleted } from '../support/history';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton, pressNotificationButton, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
@@ -72,11 +72,7 @@ describe('a compressed backup from after a deletion and a compaction', () => {
     const found = Number(/(\d+) (deleted )?keys/.exec((await sentence.textContent()) ?? '')?.[1]);
     assert.ok(found > objects / 2 && found <= objects, `${found}`);
     await screenshot('recover from free pages');
-    await panel().getByText('in an unused part of the file').first().waitFor();
-    await panel()
-      .getByRole('button', { name: /^Restore/ })
-      .first()
-      .click();
+    await pressLineButton(historyRow(page, 'in an unused part of the file'), 'Restore…');
     await dialogText(page);
     await screenshot('restore from free pages');
     await pressDialogButton(page, `Restore ${found} Keys`);

@@ -9,6 +9,7 @@ import { recordedWrites } from '#test/support/recordedIncidents';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { assertAccessible } from '../support/accessibility';
 import { closeAllEditors } from '../support/editor';
+import { historyRow } from '../support/history';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { enterPath, pick, runCommand } from '../support/quickInput';
@@ -40,11 +41,24 @@ describe('the timeline of a rollout that failed', () => {
   const panel = () => panelPage(workbench().page);
   const cause = /Deployment shop\/web: .*web:1\.9\.0-rc1 \(by argocd-controller\)/;
 
-  it('names the problem and its cause, also for one object', async () => {
-    const { page, screenshot } = workbench();
+  it('shows who has changed the image, with the results of that change folded into its line', async () => {
+    const { page, checkPage } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'leases').waitFor();
     await runCommand(page, 'etcd: History…');
+    const image = historyRow(page, /deploymentsshop\/web.*image .*web:1\.9\.0-rc1/);
+    await image.locator('.fold').click();
+    await historyRow(page, /replicasetsshop\/web-.*new ReplicaSet/).waitFor();
+    await panel().getByRole('region', { name: 'Details of the write' }).getByText('argocd-controller').waitFor();
+    await checkPage('history');
+    await panel().getByRole('textbox').fill('argocd image');
+    await historyRow(page, 'new Route').waitFor({ state: 'hidden' });
+    await image.waitFor();
+  });
+
+  it('names the problem and its cause, also for one object', async () => {
+    const { page, screenshot } = workbench();
+    await panel().getByRole('button', { name: 'Why: Find Causes' }).click();
     await panel().getByRole('button', { name: 'Choose Span…' }).click();
     await pick(page, 'All History');
     await panel().getByText(cause).first().waitFor();
@@ -61,16 +75,13 @@ describe('the timeline of a rollout that failed', () => {
       await revealRow(page, ['shop', '/registry', 'deployments', 'shop', 'web']),
       'Why Is This Unhealthy?',
     );
-    await page.getByRole('tab', { name: 'Why Unhealthy: shop' }).waitFor();
+    await panel().getByRole('heading', { name: 'Why Is This Unhealthy?' }).waitFor();
     await panel().getByText('Deployment shop/web: 2 Pods not ready').first().waitFor();
     await screenshot('why is this unhealthy');
   });
 
   it('opens the line into its writes, and the first one into its diff', async () => {
     const { page } = workbench();
-    await panel().getByText('History', { exact: true }).first().click();
-    // The former page has the same button.
-    await panel().getByRole('heading', { name: 'History', exact: true }).waitFor();
     await panel()
       .getByRole('button', { name: /^Show \d+ Writes$/ })
       .first()
@@ -93,6 +104,8 @@ describe('the timeline of a rollout that failed', () => {
     await runCommand(page, 'etcd: History…');
     await panel().getByRole('button', { name: 'Open Audit Log…' }).click();
     await enterPath(page, folder, name);
+    await historyRow(page, /user bob.*default-deny/).waitFor();
+    await panel().getByRole('button', { name: 'Why: Find Causes' }).click();
     await panel()
       .getByText(/default-deny was created \(.*user bob/)
       .first()

@@ -22,7 +22,7 @@ import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
-import { enterText, pick, quickInput } from '../support/quickInput';
+import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
 import { isRestored, linesWithoutUids } from '../support/restoredObjects';
 import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
 
@@ -111,18 +111,20 @@ describe('comparing a snapshot with its cluster', () => {
 
   it('restores one key, after asking as production wants it', async () => {
     const { page, screenshot } = workbench();
+    await runCommand(page, 'View: Close Editors in Other Groups');
     await button('Actions for /registry/secrets/shop/plain-opaque').click();
     await pick(page, 'Restore This Key…');
     const text = await dialogText(page);
     assert.match(text, /^Restore the key '\/registry\/secrets\/shop\/plain-opaque'\?\nPRODUCTION: kubernetes-a/);
     assert.match(text, /bypassing the API server/);
+    // The question hides the values of a Secret, so no diff may show them.
+    assert.equal(await page.locator('.monaco-diff-editor').count(), 0);
     await screenshot('compare restore');
     await pressDialogButton(page, 'Restore Key');
     await enterText(page, 'kubernetes-a');
-    await page.locator('.monaco-diff-editor').waitFor({ state: 'detached' });
+    await button('/registry/secrets/shop/plain-opaque').waitFor({ state: 'detached' });
     const restored = await store.get(secretKey);
     assert.ok(restored && original);
-    await button('/registry/secrets/shop/plain-opaque').waitFor({ state: 'detached' });
     assert.deepEqual(linesWithoutUids([restored]), linesWithoutUids([{ key: secretKey, value: original }]));
     await screenshot('compare restored');
   });

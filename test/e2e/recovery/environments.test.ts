@@ -3,8 +3,8 @@ import { bytesFromText } from '#core/base/bytes';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
-import { waitForActiveTab, waitForEditorText } from '../support/editor';
-import { historyRow } from '../support/history';
+import { waitForActiveTab } from '../support/editor';
+import { historyRow, pressLineButton } from '../support/history';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
@@ -108,20 +108,16 @@ describe('environments of an application', () => {
     await clickRow(row('wishlist').first());
     await waitForActiveTab(page, /^wishlist/);
     await chooseFromContextMenu(row('wishlist').first(), 'History…');
-    await panelPage(page).getByRole('button', { name: 'Restore Previous…' }).first().click();
+    await pressLineButton(historyRow(page, 'created: staging'), 'Restore This Version…');
     await pressDialogButton(page, 'Restore Key');
-    await waitForActiveTab(page, 'wishlist');
-    await waitForEditorText(page, 'staging');
+    await historyRow(page, /this window.*changed → staging/).waitFor();
     await screenshot('environments restored');
   });
 
   it('have a history that follows what other clients write', async () => {
     await chooseFromContextMenu(row('wishlist').first(), 'History…');
-    await historyRow(workbench().page, '7').waitFor();
-    const { revision } = await (stores[0] ?? assert.fail()).put(
-      bytesFromText('/features/wishlist'),
-      bytesFromText('again'),
-    );
-    await historyRow(workbench().page, String(revision)).waitFor();
+    await historyRow(workbench().page, 'changed → staging').waitFor();
+    await stores[0]?.put(bytesFromText('/features/wishlist'), bytesFromText('again'));
+    await historyRow(workbench().page, 'staging → again').waitFor();
   });
 });

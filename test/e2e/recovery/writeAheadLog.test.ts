@@ -11,7 +11,7 @@ import { isInNamespace } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { storedEvents, storedKeys } from '#test/support/kubernetesA';
-import { showDeleted } from '../support/history';
+import { historyRow, pressLineButton, showDeleted } from '../support/history';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
@@ -76,7 +76,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     },
   }));
   const panel = () => panelPage(workbench().page);
-  const restoreButton = () => panel().getByRole('button', { name: `Restore Namespace ${namespace}, ` });
+  const deletion = () => historyRow(workbench().page, new RegExp(`namespaces${namespace}deleted with`));
   const row = (label: string) => treeRow(workbench().page, label);
 
   it('is no longer in the cluster, which leads to the log of a member', async () => {
@@ -102,7 +102,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await panel().getByRole('button', { name: 'Open Write-Ahead Log…' }).click();
     await pick(page, 'Choose an Archive…');
     await pick(page, 'member.tgz');
-    await restoreButton().waitFor();
+    await deletion().click();
     await row('kubernetes-a').and(page.locator('.selected')).waitFor();
     await screenshot('tour deleted');
     await renewWalkthrough(['deleted']);
@@ -110,7 +110,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
   });
 
   it('offers the whole cluster as it was before, to browse and to rebuild', async () => {
-    await panel().getByRole('button', { name: 'Browse as It Was Before This' }).click();
+    await pressLineButton(deletion(), 'Browse Before');
     await row('member.tgz').filter({ hasText: 'at revision' }).waitFor();
     await panel().getByRole('button', { name: 'Rebuild as It Was Before This…' }).click();
     await panel()
@@ -123,12 +123,12 @@ describe('a namespace that was deleted, after its history was compacted', () => 
   it('comes back with everything in it', async () => {
     const { page, screenshot } = workbench();
     await page.getByRole('tab', { name: 'History: kubernetes-a' }).click();
-    await restoreButton().click();
+    await pressLineButton(deletion(), 'Restore…');
     const returning = objects.filter(isRestored);
     assert.match(await dialogText(page), new RegExp(`^Restore ${returning.length} keys\\?`));
     await screenshot('restore from a log');
     await pressDialogButton(page, `Restore ${returning.length} Keys`);
-    await restoreButton().waitFor({ state: 'detached' });
+    await deletion().waitFor({ state: 'detached' });
     const { keyValues } = await store.range(prefixRange(bytesFromText('/registry/')));
     const restored = keyValues.filter(({ key }) => isInNamespace(key, { namespace }, registryPrefixes));
     assert.deepEqual(linesWithoutUids(restored), linesWithoutUids(returning));

@@ -2,10 +2,16 @@ import type { Locator, Page } from 'playwright-core';
 import { panelPage } from './panel';
 import { chooseFromContextMenu } from './tree';
 
-/** The row in the history of a key that has this revision, such as `1,314`. */
-export function historyRow(page: Page, revision: string): Locator {
-  const panel = panelPage(page);
-  return panel.getByRole('row').filter({ has: panel.getByRole('rowheader', { name: revision, exact: true }) });
+/** The first line of History that has a text. */
+export function historyRow(page: Page, text: string | RegExp): Locator {
+  return panelPage(page).getByRole('row').filter({ hasText: text }).first();
+}
+
+/** Selects a line of History, and presses a button of its details. */
+export async function pressLineButton(row: Locator, name: string): Promise<void> {
+  await row.click();
+  const details = panelPage(row.page()).getByRole('region', { name: 'Details of the write' });
+  await details.getByRole('button', { name, exact: true }).click();
 }
 
 /** Opens History… for a row of the tree, and chooses the filter Deleted. */

@@ -35,7 +35,7 @@ import { uriFromKey } from '#vscode/shared/targets/keyUri';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { runAudit } from '../encryption/runAudit';
 import { scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
-import { pressButton, reportAfter } from '../shownParts';
+import { actOnLine } from '../shownHistory';
 import { closeEditors, openEditor } from '../testCluster';
 import { servicesOver } from '../testServices';
 
@@ -319,8 +319,8 @@ describe('snapshot files', function () {
     const { permissions } = await vscode.workspace.fs.stat(before.uri);
     assert.equal(permissions, vscode.FilePermission.Readonly);
     await vscode.commands.executeCommand(commands.showHistory, { connectionId, key: deploymentKey });
-    await reportAfter('Show Writes of the Status');
-    await pressButton('Compare');
+    await actOnLine(/./, 'toggle');
+    await actOnLine(/status\.availableReplicas/, 'compare');
     await eventually('the diff', () => assertSome(tabs(), ({ label }) => label === 'web (1,313 ↔ 1,314)'));
   });
 

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
-import * as vscode from 'vscode';
 import { bytesFromText } from '#core/base/bytes';
 import { applyChanges } from '#core/writes/applyChanges';
 import { commands } from '#manifest/commands';
 import { views } from '#manifest/ids';
-import type { ReportView } from '#report/reportView';
 import { eventually } from '#test/support/eventually';
 import { quickPickOf } from '../connections/quickInput';
 import { answering } from '../scriptedDialogs';
 import { searchValues } from '../search/replaceInValues';
-import { reportAfter, waitForViewText } from '../shownParts';
+import { showDeleted, writeFromLine } from '../shownHistory';
+import { waitForViewText } from '../shownParts';
 import { startTestCluster, type TestCluster } from '../testCluster';
 
 describe('more keys than a list shows', function () {
@@ -39,11 +38,8 @@ describe('more keys than a list shows', function () {
 
   it('are listed as deleted up to a limit, which is named as the reason', async function () {
     await cluster.store.deletePrefix(target.prefix);
-    const { notice } = await vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, {
-      connectionId: 'writable',
-    });
-    assert.match(String(notice), /Only 50,000 deleted keys are listed\./);
-    const { dialogs } = await answering(this, [undefined], () => reportAfter(/^Restore 50,000 keys with/));
+    await showDeleted({ connectionId: 'writable' }, /Only 50,000 deleted keys are listed\./);
+    const { dialogs } = await answering(this, [undefined], () => writeFromLine(/^50,000 keys with/, 'restore'));
     assert.match(dialogs[0]?.detail ?? '', /and 49,990 more/);
     assert.equal(dialogs[0]?.choices[0], 'Restore 50,000 Keys');
   });

@@ -10,7 +10,7 @@ import { eventually } from '#test/support/eventually';
 import { ownedObjects } from '#test/support/ownedObjects';
 import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
 import { replaceInWindow, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
-import { pressButton } from '../shownParts';
+import { actOnLine } from '../shownHistory';
 import { startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -103,7 +103,7 @@ describe('a change of many keys that loses its cluster', function () {
     await applyChanges(store, await planChanges(store, ownedObjects('many', 135)));
     await store.deletePrefix(prefix);
     await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId, prefix });
-    await pressButton(/^Restore .+, 135 objects/);
+    await actOnLine(/135 in all/, 'restore');
     const question = await next(/^Restore 135 keys/);
     loseAt('"name":"000","namespace"');
     question.answer('Restore 135 Keys');

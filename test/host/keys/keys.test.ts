@@ -9,7 +9,7 @@ import { temporaryFolder } from '#test/support/temporaryFolder';
 import { RecentWrites } from '#vscode/shared/writes/recentWrites';
 import { acceptUntilEnd, quickPickOf } from '../connections/quickInput';
 import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
-import { pressButton } from '../shownParts';
+import { actOnLine, untilHistory } from '../shownHistory';
 import {
   closeEditors,
   openEditor,
@@ -73,29 +73,15 @@ describe('creating and deleting keys', function () {
     assert.match(dialogs[0]?.detail ?? '', /^These keys have unsaved changes.*\n'\/unsaved'\n/);
   });
 
-  it('removes a revision from the history that was compacted since', async () => {
-    const { revision } = await cluster.put('/history', 'old');
-    const now = await cluster.put('/history', 'new');
-    await run(commands.showHistory, key('/history'));
-    await cluster.etcd.etcdctl(['compact', String(now.revision)]);
-    const messages: string[] = [];
-    scriptDialogs({ information: collectIn(messages) });
-    await pressButton(String(revision));
-    await eventually('the message', () => messages.length > 0);
-    assert.deepEqual(messages, [
-      `Revision ${revision} was compacted and can no longer be read. It was removed from the history.`,
-    ]);
-    assert.equal(vscode.window.activeTextEditor, undefined);
-  });
-
   it('browses at the revision of a write, or says that it was compacted', async () => {
     const { revision } = await cluster.put('/browsed', 'value');
     const later = await cluster.put('/elsewhere', '');
     await run(commands.showHistory, key('/browsed'));
+    await untilHistory(/history begins/);
     await cluster.etcd.etcdctl(['compact', String(later.revision)]);
     const messages: string[] = [];
     scriptDialogs({ error: collectIn(messages) });
-    await pressButton('Browse Here');
+    await actOnLine(/created/, 'browse');
     await eventually('the message', () => assert.match(messages.join(), new RegExp(`${revision}.*compacted`)));
   });
 

@@ -186,7 +186,10 @@ describe('comparing and restoring', function () {
     const leased = await get('leased');
     assert.equal(valueText(leased), 'old leased');
     assert.notEqual(leased?.lease, 0n);
-    assert.match(dialogs[0]?.detail ?? '', /^Connection: Writable .*\nFrom: before\.db @ \d+\nThe current value, last/);
+    assert.match(
+      dialogs[0]?.detail ?? '',
+      /^This discards .*\n.*\nConnection: Writable .*\nFrom: before\.db @ \d+\nThe current value, last/,
+    );
     assert.match(dialogs[0]?.detail ?? '', /new → "old changed"/);
     assert.match(dialogs[0]?.message ?? '', /and overwrite its current value\?$/);
     assert.match(dialogs[1]?.detail ?? '', /does not exist and will be created\.\nThe value will be: .?old deleted/);

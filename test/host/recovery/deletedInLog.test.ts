@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { commands } from '#manifest/commands';
-import type { ReportView } from '#report/reportView';
 import { eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { LogWriter, message, put } from '#test/unit/core/snapshot/logWriter';
 import { snapshotEntry } from '#vscode/backups/snapshotEntry';
 import { answering, scriptDialogs } from '../scriptedDialogs';
-import { pressButton, reportAfter } from '../shownParts';
+import { pressHistoryButton, showDeleted, untilHistory, writeFromLine } from '../shownHistory';
+import { reportAfter } from '../shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf, valueText } from '../testCluster';
 import { untilConnected } from '../testConnections';
 
@@ -48,11 +48,7 @@ describe('the write-ahead log of a member', function () {
 
   it('says when something was deleted that is still missing @packaged', async () => {
     const target = { connectionId: connectionId() };
-    const view = await vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, target);
-    assert.deepEqual(
-      view.sections[0]?.table?.rows.map(([name]) => name),
-      [['2 keys with the prefix /lost/']],
-    );
+    assert.equal((await showDeleted(target)).text, '2 keys with the prefix /lost/ | deleted');
   });
 
   it('shows former values in documents that cannot be written', async () => {
@@ -74,9 +70,14 @@ describe('the write-ahead log of a member', function () {
     await closeEditors();
   });
 
-  it('is offered by History for what the cluster has compacted', async () => {
+  it('is offered by History and Why for what the cluster has compacted', async () => {
     await untilConnected('writable');
     await vscode.commands.executeCommand(commands.showHistory, { connectionId: 'writable' });
+    await untilHistory(/earlier revisions were compacted\.\nFor earlier writes, open the write-ahead log/);
+    await pressHistoryButton(/^Continue in /);
+    await untilHistory(/^\/lost\/a \| deleted/m);
+    await closeEditors();
+    await vscode.commands.executeCommand(commands.whatChanged, { connectionId: 'writable' });
     assert.match(JSON.stringify((await reportAfter(/^Read Write-Ahead Log/)).sections), /\/lost\/.* deleted/);
     await closeEditors();
   });
@@ -84,9 +85,9 @@ describe('the write-ahead log of a member', function () {
   it('restores deleted keys to the cluster, and no others', async function () {
     const target = { connectionId: connectionId(), prefix: emptyBytes };
     await untilConnected('writable');
-    await vscode.commands.executeCommand(commands.showDeletedKeys, target);
+    await showDeleted(target);
     const { dialogs } = await answering(this, ['Restore 2 Keys'], async () =>
-      reportAfter('Restore 2 keys with the prefix /lost/'),
+      writeFromLine(/^2 keys with the prefix \/lost\//, 'restore'),
     );
     assert.match(dialogs[0]?.detail ?? '', /'\/lost\/a'\n'\/lost\/b'$/);
     const values = await Promise.all(['a', 'b', 'c'].map(name => cluster.get(`/lost/${name}`)));
@@ -98,18 +99,12 @@ describe('the write-ahead log of a member', function () {
     const { revision } = await cluster.store.delete(bytesFromText('/lost/c'));
     const rows = async () => {
       await closeEditors();
-      const { sections } = await vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, {
-        connectionId: 'writable',
-      });
-      return sections[0]?.table?.rows.join('\n') ?? '';
+      return (await showDeleted({ connectionId: 'writable' })).text;
     };
-    assert.match(await rows(), /^\/lost\/c,[^,\n]+$/);
+    assert.match(await rows(), /^\/lost\/c \| deleted$/);
     await cluster.etcd.etcdctl(['compact', String(revision)]);
-    assert.match(await rows(), /^\/lost\/c,after the file was saved,From: .+ the last changes can be missing$/);
-    const { dialogs } = await answering(this, ['Restore Key'], async () => {
-      await pressButton('Restore /lost/c');
-      await eventually('the key', async () => (await cluster.get('/lost/c')) !== undefined);
-    });
+    assert.match(await rows(), /^\/lost\/c \| after the file was saved · From: .+ the last changes can be missing$/);
+    const { dialogs } = await answering(this, ['Restore Key'], () => writeFromLine(/^\/lost\/c/, 'restore'));
     assert.match(dialogs[0]?.detail ?? '', /after the file was saved/);
     assert.equal(valueText(await cluster.get('/lost/c')), 'another');
     // The restored key opens last, and would cover the page of the next test.
@@ -119,20 +114,20 @@ describe('the write-ahead log of a member', function () {
     // The log has only the first deletion of these keys.
     await cluster.store.delete(bytesFromText('/lost/a'));
     await cluster.etcd.etcdctl(['compact', String((await cluster.store.delete(bytesFromText('/lost/b'))).revision)]);
-    assert.match(await rows(), /^2 keys with the prefix \/lost\/,.+ the last changes can be missing$/);
+    assert.match(await rows(), /^2 keys with the prefix \/lost\/ \| .+ the last changes can be missing$/);
     const again = await answering(this, ['Restore 2 Keys'], async () =>
-      reportAfter('Restore 2 keys with the prefix /lost/'),
+      writeFromLine(/^2 keys with the prefix \/lost\//, 'restore'),
     );
     assert.match(again.dialogs[0]?.detail ?? '', /its later value is not restored/);
     await closeEditors();
   });
 
-  it('is the only way back to compacted lines, so History asks before it drops them', async function () {
+  it('is the only way back to compacted lines, so Why asks before it drops them', async function () {
     for (const name of 'abcdefghijkl') {
       await cluster.put(`/${name}/mode`, 'on');
       await cluster.put(`/${name}/mode`, name);
     }
-    await vscode.commands.executeCommand(commands.showHistory, { connectionId: 'writable' });
+    await vscode.commands.executeCommand(commands.whatChanged, { connectionId: 'writable' });
     await cluster.etcd.etcdctl(['compact', String((await cluster.put('/last', '')).revision)]);
     const { dialogs } = await answering(this, ['Replace Page'], async () => reportAfter('Show More Lines'));
     assert.match(dialogs[0]?.message ?? '', /lose its earlier lines/);
@@ -150,11 +145,13 @@ describe('the write-ahead log of a member', function () {
     const target = { connectionId: snapshotEntry(directory, []).id };
     try {
       assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(directory)), true);
-      const view = await vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, target);
-      const notice = String(view.notice);
-      assert.match(notice, /The last write in this log is not shown, .* committed: the deletion of '\/app\/a'\./);
-      assert.equal(view.verdict.level, 'warning');
-      assert.match(JSON.stringify(view.sections), /estimates and can be far too low/);
+      const { warnings, headline = '', guide } = await showDeleted(target);
+      assert.match(
+        warnings.join(),
+        /The last write in this log is not shown, .* committed: the deletion of '\/app\/a'\./,
+      );
+      assert.match(headline, /the search is incomplete/);
+      assert.match(JSON.stringify(guide), /estimates and can be far too low/);
     } finally {
       await vscode.commands.executeCommand(commands.closeSnapshot, target);
     }

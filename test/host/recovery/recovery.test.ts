@@ -6,14 +6,20 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '#core/base/bytes';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { commands } from '#manifest/commands';
-import type { ReportView } from '#report/reportView';
 import { temporaryParent } from '#sources/files/temporaryFolder';
 import { eventually } from '#test/support/eventually';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { snapshotEntry } from '#vscode/backups/snapshotEntry';
 import { answering, scriptDialogs } from '../scriptedDialogs';
-import { pressButton, reportAfter } from '../shownParts';
+import {
+  actOnLine,
+  filterHistory,
+  pressHistoryButton,
+  showDeleted,
+  untilHistory,
+  writeFromLine,
+} from '../shownHistory';
 import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
 const bytes = bytesFromText;
@@ -47,7 +53,7 @@ describe('bringing back what was deleted', function () {
       await answering(context, answer ? [answer] : [], async () =>
         target
           ? vscode.commands.executeCommand(commands.exportManifests, target)
-          : pressButton('Export as YAML for kubectl apply…'),
+          : pressHistoryButton(/^Export All as YAML/),
       );
       await eventually(
         'the file to open',
@@ -86,9 +92,13 @@ describe('bringing back what was deleted', function () {
     await store.deletePrefix(bytes('/gone/'));
     await store.leases.revoke(revoked);
     const target = { connectionId: 'writable', prefix: bytes('/gone/') };
-    await vscode.commands.executeCommand(commands.showDeletedKeys, target);
-    await reportAfter(/^Show Replaced Pods and Short-Lived Keys \(1\)/);
-    const { dialogs } = await answering(this, ['Restore 2 Keys'], async () => reportAfter('Restore All…'));
+    assert.equal((await showDeleted(target)).routine, 1);
+    await filterHistory({ hasRoutine: true });
+    await untilHistory(/^3 deleted keys were found/m);
+    const { dialogs } = await answering(this, ['Restore 2 Keys'], async () => {
+      await pressHistoryButton(/^Restore All/);
+      await eventually('the keys', async () => (await store.get(bytes('/gone/a'))) !== undefined);
+    });
     const detail = dialogs[0]?.detail ?? '';
     assert.match(detail, /^Created again with their leases, and DELETED when these expire: 1 key\.$/m);
     assert.match(detail, /^Not restored, because they had a lease [^\n]*: 1 key\.$/m);
@@ -143,26 +153,20 @@ describe('bringing back what was deleted', function () {
       await store.put(bytes(`/late/${name}`), bytes(`value of ${name}`));
       await store.delete(bytes(`/late/${name}`));
     }
-    const show = () =>
-      vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, {
-        connectionId: 'writable',
-        prefix: bytes('/late/'),
-      });
-    await show();
+    const target = { connectionId: 'writable', prefix: bytes('/late/') };
+    await showDeleted(target, /2 deleted keys were found/);
     await etcd.etcdctl(['compact', String((await store.put(bytes('/other'), bytes(''))).revision)]);
-    assert.equal((await reportAfter('Search Again')).verdict.sentence, '2 deleted keys were found');
-    await answering(this, ['Restore Key'], async () => {
-      assert.equal((await reportAfter('Restore /late/a')).verdict.sentence, '1 deleted key was found');
-    });
+    await showDeleted(target, /2 deleted keys were found/);
+    await answering(this, ['Restore Key'], () => writeFromLine(/^\/late\/a/, 'restore'));
+    await untilHistory(/^1 deleted key was found/m);
     assert.equal(valueText(await store.get(bytes('/late/a'))), 'value of a');
     await store.put(bytes('/late/b'), bytes('by an operator'));
-    assert.match(String((await reportAfter('Search Again')).sections[0]?.table?.rows), /^\/late\/b,.+,exists again$/);
-    await pressButton('/late/b');
+    await actOnLine(/^\/late\/b \| exists again$/, 'openValue');
     await eventually('the deleted value', () =>
       vscode.window.visibleTextEditors.some(({ document }) => document.getText() === 'value of b'),
     );
     await closeEditors();
-    assert.match((await show()).verdict.sentence, /^Nothing that matches/);
+    await showDeleted(target, /^Nothing that matches/m);
   });
 
   it('writes volume claims no later than the StatefulSet, which would create new ones', async function () {
@@ -173,8 +177,8 @@ describe('bringing back what was deleted', function () {
     }
     await store.deletePrefix(bytes('/registry/'));
     const target = { connectionId: 'writable', prefix: bytes('/registry/') };
-    await vscode.commands.executeCommand(commands.showDeletedKeys, target);
-    await answering(this, ['Restore 2 Keys'], async () => reportAfter('Restore 2 keys with the prefix /registry/'));
+    await showDeleted(target);
+    await answering(this, ['Restore 2 Keys'], () => writeFromLine(/^2 keys with the prefix \/registry\//, 'restore'));
     const [workload = 0n, claim = 0n] = await Promise.all(
       names.map(async name => (await store.get(bytes(`/registry/${name}`)))?.modRevision),
     );
@@ -190,8 +194,8 @@ describe('bringing back what was deleted', function () {
     await store.put(namespace, bytes('{"apiVersion":"v1","kind":"Namespace","metadata":{}}'));
     await store.deletePrefix(bytes('/registry/'));
     const target = { connectionId: 'writable', prefix: bytes('/registry/') };
-    await vscode.commands.executeCommand(commands.showDeletedKeys, target);
-    await answering(this, ['Restore 2 Keys'], () => reportAfter('Restore Namespace whole, 2 objects'));
+    await showDeleted(target);
+    await answering(this, ['Restore 2 Keys'], () => writeFromLine(/^whole .*2 in all/, 'restore'));
     assert.ok(await store.get(inside));
     const { revision: end } = await store.deletePrefix(bytes('/registry/'));
     // Other tests count what was deleted.
@@ -211,14 +215,11 @@ describe('bringing back what was deleted', function () {
     }
     await store.delete(key);
     const target = { connectionId: 'writable', prefix: key };
-    await vscode.commands.executeCommand(commands.showDeletedKeys, target);
+    await showDeleted(target);
     await cluster.etcd.etcdctl(['compact', String((await store.put(bytes('/other'), bytes(''))).revision)]);
     assert.match(await exported(this), /\n---\napiVersion: v1\nkind: Namespace\nmetadata:\n {2}name: gone\n$/);
     await vscode.commands.executeCommand('workbench.action.closeActiveEditor');
-    await answering(this, ['Restore Key'], async () => {
-      await pressButton('Restore Namespace gone');
-      await eventually('the namespace', async () => (await store.get(key)) !== undefined);
-    });
+    await answering(this, ['Restore Key'], () => writeFromLine(/^gone /, 'restore'));
     assert.equal(valueText(await store.get(key)), JSON.stringify(namespace));
     await store.delete(key);
   });
@@ -230,10 +231,10 @@ describe('bringing back what was deleted', function () {
     await store.put(key, bytes(JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata })));
     try {
       const target = { connectionId: 'writable', prefix: bytes('/registry/configmaps/') };
-      const view = await vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, target);
-      assert.match(view.verdict.sentence, /^'kubernetes\.db' has \d+ keys that this cluster does not have$/);
-      assert.match(view.verdict.detail, /before this cluster was set up anew, or it is from a different cluster/);
-      assert.match(String(view.sections[0]?.table?.rows[0]), /may never have been in this cluster/);
+      const { headline = '', detail = '', text } = await showDeleted(target);
+      assert.match(headline, /^'kubernetes\.db' has \d+ keys that this cluster does not have$/);
+      assert.match(detail, /before this cluster was set up anew, or it is from a different cluster/);
+      assert.match(text, /^.*may never have been in this cluster/);
     } finally {
       await store.delete(key);
     }

@@ -6,8 +6,8 @@ import { commands } from '#manifest/commands';
 import { eventually } from '#test/support/eventually';
 import { putTogether } from '#test/support/putTogether';
 import { quickPickOf } from '../connections/quickInput';
-import { answering, scriptDialogs } from '../scriptedDialogs';
-import { reportAfter, reportAfterFilter, shownReport } from '../shownParts';
+import { scriptDialogs } from '../scriptedDialogs';
+import { filterHistory, showDeleted, untilHistory } from '../shownHistory';
 import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 
 describe('the keys that a search has kept', function () {
@@ -115,15 +115,11 @@ describe('the keys that a search has kept', function () {
     await eventually('the object', () => assert.match(labelsOf(search).join(), /here/));
     search.hide();
 
-    const deleted = async (text: string) => {
-      await closeEditors();
-      await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
-      return reportAfterFilter(text);
-    };
-    const found = JSON.stringify(await deleted('wdg -n shop'));
-    assert.deepEqual([/gone/.test(found), /shop\/old/.test(found)], [true, false]);
-    const { verdict } = await deleted('/registry/services/shop/old');
-    assert.match(verdict.sentence, /Did you mean \/registry\/services\/specs\/shop\/old\?/);
+    await showDeleted({ connectionId: 'writable' }, /gone/);
+    await filterHistory({ text: 'wdg -n shop' });
+    assert.match((await untilHistory(/^1 deleted key was found/m)).text, /^shop\/gone \|[^\n]*$/);
+    await filterHistory({ text: '/registry/services/shop/old' });
+    await untilHistory(/Did you mean \/registry\/services\/specs\/shop\/old\?/);
     await closeEditors();
   });
 
@@ -132,47 +128,18 @@ describe('the keys that a search has kept', function () {
     await Promise.all(['web', 'web-2', 'api-2'].map(name => cluster.put(`${maps}/${name}`, '{}')));
     await cluster.store.delete(bytesFromText(`${maps}/web`));
     await cluster.store.delete(bytesFromText(`${maps}/api-2`));
-    const history = await quickPickOf(this, commands.showKeyHistory, { connectionId: 'writable' });
+    const history = await quickPickOf(this, commands.whyUnhealthy, { connectionId: 'writable' });
     history.value = 'cm/web -n shop';
     await eventually('the typed text first', () =>
       assert.match(labelsOf(history).join(), /^Use What Was Typed,.*web-2/),
     );
     history.hide();
-    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
-    assert.doesNotMatch(JSON.stringify(await reportAfterFilter('cm/api -n shop')), /api-2/);
-    await closeEditors();
-    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
+    await showDeleted({ connectionId: 'writable' }, /api-2/);
+    await filterHistory({ text: 'cm/api -n shop' });
+    assert.doesNotMatch((await untilHistory(/Nothing/)).text, /api-2/);
     await cluster.store.delete(bytesFromText(`${maps}/web-2`));
-    assert.equal((await reportAfterFilter('cm/web-2 -n shop')).verdict.sentence, '1 deleted key was found');
-    await closeEditors();
-  });
-
-  it('are searched again before Deleted filters or restores them', async function () {
-    const putAndDelete = async (key: string, value: string) => {
-      await cluster.put(key, value);
-      await cluster.store.delete(bytesFromText(key));
-    };
-    await putAndDelete('/twice/a', 'first');
-    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
-    await putAndDelete('/twice/b', 'first');
-    assert.equal((await reportAfterFilter('/twice/')).verdict.sentence, '2 deleted keys were found');
-    await putAndDelete('/twice/a', 'second');
-    const { dialogs } = await answering(this, [], () => reportAfter('Restore /twice/a'));
-    assert.deepEqual(dialogs, []);
-    await answering(this, ['Restore Key'], () => reportAfter('Restore /twice/a'));
-    assert.equal(Buffer.from((await cluster.get('/twice/a'))?.value ?? []).toString(), 'second');
-
-    const key = bytesFromText('/twice/a');
-    await answering(this, ['Delete Key'], async () =>
-      vscode.commands.executeCommand(commands.deleteKey, { connectionId: 'writable', key }),
-    );
-    await eventually('the notice', () => assert.match(String(shownReport()?.notice), /^Keys have changed since/));
-    await cluster.etcd.etcdctl(['compact', '--physical', String((await cluster.put('/twice/c', '')).revision)]);
-    const compacted = await reportAfter('Search Again');
-    assert.match(JSON.stringify(compacted), /deleted again later/);
-    assert.equal(compacted.notice, undefined);
-    const asked = await answering(this, [undefined], () => reportAfter('Restore /twice/a'));
-    assert.match(asked.dialogs[0]?.detail ?? '', /CAN BE OUTDATED, because they have existed again/);
+    await filterHistory({ text: 'cm/web-2 -n shop' });
+    await untilHistory(/^1 deleted key was found/m);
     await closeEditors();
   });
 

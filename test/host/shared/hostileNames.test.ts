@@ -188,9 +188,9 @@ describe('hostile names', function () {
 
   it('run no command from the progress of what takes long', async () => {
     proxy.stall();
-    const showHistory = async () => vscode.commands.executeCommand(commands.showHistory, { connectionId: 'slow', key });
-    const rendered = await renderedBy(showHistory, () => proxy.resume());
-    assert.match(rendered[0]?.text ?? '', /history of .*command:/);
+    const open = async () => vscode.commands.executeCommand(commands.whatChanged, { connectionId: 'slow', key });
+    const rendered = await renderedBy(open, () => proxy.resume());
+    assert.match(rendered[0]?.text ?? '', /writes of .*command:/);
     assertInert(rendered);
   });
 

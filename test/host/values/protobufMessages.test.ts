@@ -9,7 +9,8 @@ import { assertSome, eventually } from '#test/support/eventually';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { scriptDialogs } from '../scriptedDialogs';
-import { waitForReportText, waitForStatus } from '../shownParts';
+import { untilHistory } from '../shownHistory';
+import { waitForStatus } from '../shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from '../testCluster';
 
 /** `id: 7`, `callback_url: staging`. */
@@ -91,7 +92,7 @@ describe('documents of protobuf messages', function () {
     assert.equal(await document.save(), true);
     assert.equal(await stored('/orders/first'), `${order}1801`);
     await vscode.commands.executeCommand(commands.showHistory, document.uri);
-    await waitForReportText(/state NEW → PAID/);
+    await untilHistory(/state NEW → PAID/);
   });
 
   it('keep a value of a newer program read-only, until the file has its field', async () => {
