@@ -9,7 +9,7 @@ import { openEtcd } from '#core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { zipOf } from '#test/support/zipOf';
-import { historyRow, pressLineButton, showDeleted } from '../support/history';
+import { historyRow, showDeleted } from '../support/history';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton, pressNotificationButton, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
@@ -72,7 +72,8 @@ describe('a compressed backup from after a deletion and a compaction', () => {
     const found = Number(/(\d+) (deleted )?keys/.exec((await sentence.textContent()) ?? '')?.[1]);
     assert.ok(found > objects / 2 && found <= objects, `${found}`);
     await screenshot('recover from free pages');
-    await pressLineButton(historyRow(page, 'in an unused part of the file'), 'Restore…');
+    await historyRow(page, 'in an unused part of the file').waitFor();
+    await panel().getByRole('button', { name: 'Restore All…' }).click();
     await dialogText(page);
     await screenshot('restore from free pages');
     await pressDialogButton(page, `Restore ${found} Keys`);
