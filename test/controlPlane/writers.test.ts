@@ -111,7 +111,7 @@ describe('the writers of an object, with a real API server', function () {
     }
     const key = '/registry/deployments/default/five';
     const rows =
-      /5 revisions[\s\S]*no manager for a scale to zero[\s\S]*not recorded.*replicas 2 → 0\n.*kubectl .*1 → 2\n.*kubectl-label .*team a → b\n.*kubectl-rollout +restarted\n.*gitops +new Deployment/;
+      /5 changes of[\s\S]*no manager for a scale to zero[\s\S]*not recorded.*replicas 2 → 0\n.*kubectl .*1 → 2\n.*kubectl-label .*team a → b\n.*kubectl-rollout +restarted\n.*gitops +new Deployment/;
     assert.match(await run('history', key), rows);
     const audited = [key, `--audit-log=${plane.auditLog}`];
     assert.match(await run('history', ...audited), /user admin.*replicas 2 → 0[\s\S]* {2}user admin, kubectl-label/);
