@@ -209,6 +209,8 @@ function historyReport(history: History): ReportView {
   const isEndListed = writes.skip + writes.items.length >= writes.total;
   const ending = isEndListed ? beginningTexts(timeline, utcSpanText) : [];
   const isEmpty = writes.items.length === 0;
+  // If the search has ended early, the number in the headline can be too low.
+  const isEndingInHeadline = isEmpty || history.end === 'limit';
   return {
     ...sourceHeader(source),
     title: l10n.t('History'),
@@ -218,12 +220,12 @@ function historyReport(history: History): ReportView {
       detail: presentItems([
         ...notes,
         statusWrites > 0 && `${foldedSentence} ${l10n.t('To list them, add {0}.', '--all')}`,
-        ...(isEmpty ? ending : []),
+        ...(isEndingInHeadline ? ending : []),
       ]).join(' '),
     },
     sections: presentItems([
       !isEmpty && linesSection(history),
-      !isEmpty && ending.length > 0 && { title: l10n.t('Before That'), text: [ending.join(' ')] },
+      !isEndingInHeadline && ending.length > 0 && { title: l10n.t('Before That'), text: [ending.join(' ')] },
       recordedSection(history),
     ]),
   };
