@@ -72,7 +72,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   get: [{ key: '/registry/namespaces/shop' }, /kind: Namespace/],
   list: [{ prefix: '/registry/' }, /4 keys with the prefix[\s\S]+\/registry\/secrets\//],
   search: [{ text: 'horse', in: 'values' }, /Found 1 key[\s\S]+secrets\/shop\/db/],
-  history: [{ key: '/registry/secrets/shop/db' }, /1 revision of[\s\S]+new Secret/],
+  history: [{ key: '/registry/secrets/shop/db' }, /1 change of[\s\S]+new Secret/],
   blame: [{ key: '/registry/secrets/shop/db' }, /stringData\.password`: \(hidden\)/],
   deleted: [{}, /Nothing that was deleted since .+ is still missing/],
   changes: [{ since: '2' }, /Secret shop\/db was created[\s\S]+1 ConfigMap created/],

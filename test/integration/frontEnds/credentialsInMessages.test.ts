@@ -168,7 +168,7 @@ describe('credentials in reports and in answers for agents', function () {
       const why = await run('why', `pod/${name}`, '-n', 'shop', '--all');
       const history = await run('history', `/registry/events/shop/${name}`, '--all');
       assert.match(why, /\(hidden\)/);
-      assert.match(history, /message/);
+      assert.match(history, /Failed: .*\(hidden\)/);
       assert.deepEqual(leakingLines(why + history), []);
     }
   });
