@@ -216,7 +216,7 @@ function historyReport(history: History): ReportView {
     title: l10n.t('History'),
     verdict: {
       level: 'information',
-      sentence: hasOlder ? describeNewest(history) : headlineWithPage(describeCount(history), writes),
+      sentence: hasOlder ? describePage(history) : headlineWithPage(describeCount(history), writes),
       detail: presentItems([
         ...notes,
         statusWrites > 0 && `${foldedSentence} ${l10n.t('To list them, add {0}.', '--all')}`,
@@ -238,8 +238,12 @@ function describeScope({ key, prefix = emptyBytes }: History): string {
   return prefix.length === 0 ? l10n.t('all keys') : l10n.t("the keys with the prefix '{0}'", keyText(prefix));
 }
 
-function describeNewest(history: History): string {
-  return l10n.t('The newest changes of {0}. There are older ones', describeScope(history));
+/** The total is unknown, because the history was only read until the page was full. */
+function describePage(history: History): string {
+  const scope = describeScope(history);
+  return counted(history.writes.items.length, l10n.t('1 change of {0} is listed. There are older ones', scope), count =>
+    l10n.t('{0} changes of {1} are listed. There are older ones', count, scope),
+  );
 }
 
 function describeCount(history: History): string {

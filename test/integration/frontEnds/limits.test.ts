@@ -97,7 +97,7 @@ describe('answers that have a limit', function () {
         ['read', { what: 'list', prefix: '/registry/pods/many/' }, /100 of 230/],
         ['find', { what: 'search', text: 'web-' }, /100 of 230/],
         ['find', { what: 'deleted', prefix: '/gone/', all: true, limit: 2 }, /2 of 3/],
-        ['changes', { what: 'history', key: '/counter', limit: 2 }, /2 of 3/],
+        ['changes', { what: 'history', key: '/counter', limit: 2 }, /2 changes .+ There are older ones/],
         ['changes', { what: 'diff', since: '1', prefix: '/registry/pods/' }, /100 of 230/],
         ['changes', { what: 'blame', key: '/registry/pods/many/web-1000', limit: 2 }, /2 of \d+/],
       ] as const) {
