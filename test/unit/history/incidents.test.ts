@@ -270,6 +270,7 @@ describe('the cause of a recorded incident @slow', function () {
     withSource(pathOf('service-restored.db.gz'), async source => {
       const timeline = await runToResult(whyCapability, source, { key: '/registry/deployments/shop/web' });
       assert.match(whyCapability.report(timeline).verdict.sentence, /is healthy, but the control plane/);
+      assert.match(whyCapability.report({ ...timeline, isFocusUnread: true }).verdict.sentence, /cannot be checked/);
       const [ended = assert.fail()] = timeline.problems;
       const problems = [ended, { ...ended, symptom: 'warning', reason: 'Continues', isOver: false } as const];
       assert.match(whyCapability.report({ ...timeline, problems }).verdict.sentence, /warnings \(Continues\)$/);

@@ -193,7 +193,7 @@ export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
 
 /** The headline is the worst problem. */
 function decideVerdict(timeline: Timeline): ReportView['verdict'] {
-  const { problems, focus } = timeline;
+  const { focus } = timeline;
   const headline = chooseHeadline(timeline);
   const { alarming, worst, isDrain } = headline;
   const detail = [
@@ -215,7 +215,8 @@ function decideVerdict(timeline: Timeline): ReportView['verdict'] {
     const sentence = l10n.t('The API server probably cannot decode {0}', focus ?? '');
     return { level: 'bad', sentence, detail: `${l10n.t('Check that with kubectl get.')} ${detail}`.trim() };
   }
-  if (timeline.isFocusUnread && problems.length === 0) {
+  // Every other headline without a problem would call the object healthy.
+  if (timeline.isFocusUnread && !worst) {
     return {
       level: 'warning',
       sentence: timeline.isFocusCompressed
@@ -246,7 +247,7 @@ function describeAlarmingLine({ focus, focusState }: Timeline, line: TimelineLin
   }
   return line.cause.neededBy
     ? l10n.t('{focus} is healthy now, but depends on something that is gone: {change}', { focus, change })
-    : l10n.t('{focus} is healthy, but its status can be outdated: {change}', { focus, change });
+    : l10n.t('{focus} appears healthy, but its status can be outdated: {change}', { focus, change });
 }
 
 function describeWorstProblem(timeline: Timeline, worst: TimelineProblem): string {

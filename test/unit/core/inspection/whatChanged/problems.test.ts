@@ -138,7 +138,7 @@ describe('the problems of an invented incident', () => {
     const { verdict } = whatChangedView({ ...found, ...about } as unknown as Timeline);
     assert.match(
       `${verdict.level} ${verdict.sentence}`,
-      /^warning Deployment shop\/web is healthy, but its status can be outdated: Lease kube-system\S+ was not renewed/,
+      /^warning Deployment shop\/web appears healthy, but its status can be outdated: Lease kube-system\S+ was not renewed/,
     );
   });
 
