@@ -144,7 +144,7 @@ function show(next: HistoryView): void {
   setPressed(deleted, filter.isDeleted);
   setPressed(routine, filter.hasRoutine);
   routine.hidden = next.routine === 0 && !filter.hasRoutine;
-  setText(routine, filter.hasRoutine ? l10n.t('Routine is shown') : l10n.t('Routine hidden: {0}', next.routine));
+  setText(routine, filter.hasRoutine ? l10n.t('Routine shown') : l10n.t('Routine hidden: {0}', next.routine));
   draw(headingButtons, next.headingButtons, () => next.headingButtons.map(drawHeadingButton));
   draw(summary, [headline, detail, warnings], () =>
     presentItems([

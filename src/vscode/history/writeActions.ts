@@ -173,7 +173,8 @@ async function revertCreation(services: Services, { key, subjectId, revision }: 
     } else {
       const isChanged = current.modRevision > revision;
       const intro = presentItems([
-        isChanged && l10n.t('⚠ The key has been written since its creation. That is lost too.'),
+        isChanged &&
+          l10n.t('⚠ The key has been changed since its creation. Deleting the key also discards those changes.'),
       ]);
       await confirmAndApply(services, cluster, await keyDeletion(cluster, current, isAskedAgain), { intro });
     }

@@ -104,9 +104,9 @@ describe('the page History', function () {
     assert.deepEqual(JSON.parse((await stored('/revert')) ?? ''), { image: 'a', size: 3 });
     assert.match(
       dialogs[0]?.detail ?? '',
-      /^To take back the write of revision \d+, this changes:\n• image b → a\nAll later changes stay/,
+      /^Reverting the write of revision \d+ changes:\n• image b → a\nAll later changes stay/,
     );
-    assert.match(dialogs[1]?.detail ?? '', /^⚠ Changed again since, and overwritten by this: size\./);
+    assert.match(dialogs[1]?.detail ?? '', /^⚠ The revert overwrites later changes to: size\./);
     const { rows } = await untilHistory(/^\/revert \| image b → a/);
     assert.equal(rows[0]?.event?.by, 'etcdscope (this window)');
     await answering(this, ['Restore Key'], () => writeFromLine(/size 1 → 2/, 'restoreVersion'));
@@ -124,7 +124,7 @@ describe('the page History', function () {
     const { dialogs } = await answering(this, ['Delete Key'], () => writeFromLine(/created: one/, 'revert'));
     assert.match(
       `${dialogs[0]?.message}\n${dialogs[0]?.detail}`,
-      /^Delete the key '\/created'\?\n⚠ The key has been written since/,
+      /^Delete the key '\/created'\?\n⚠ The key has been changed since/,
     );
     assert.equal(await cluster.get('/created'), undefined);
     await answering(this, ['Restore Key'], () => writeFromLine(/\| deleted/, 'restore'));

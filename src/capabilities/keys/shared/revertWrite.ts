@@ -80,7 +80,7 @@ export async function revertWrite(
   });
   const warning = describeConflict(reverted);
   const revision = numberText(write.revision);
-  const title = l10n.t('To take back the write of revision {0}, this changes:', revision);
+  const title = l10n.t('Reverting the write of revision {0} changes:', revision);
   const change: ClusterChange = {
     effects: [{ action: 'overwrite', key }],
     ...questionOf(configuration, {
@@ -145,7 +145,7 @@ function describeConflict({ conflicts, discardsAll }: RevertedValue): string | u
     );
   }
   const fields = firstNames(conflicts, maxNamedConflicts, nameText);
-  return conflicts.length > 0 ? l10n.t('⚠ Changed again since, and overwritten by this: {0}.', fields) : undefined;
+  return conflicts.length > 0 ? l10n.t('⚠ The revert overwrites later changes to: {0}.', fields) : undefined;
 }
 
 async function revertValue(
