@@ -19,7 +19,7 @@ import {
   startsWithBytes,
 } from '../../base/bytes';
 import { firstNotBefore } from '../../base/collections';
-import { Limiter } from '../../base/concurrency';
+import { Limiter, mapAtOnce } from '../../base/concurrency';
 import { EtcdscopeError, hasCode } from '../../base/errors';
 import { isBeforeRangeEnd, type KeyRange, prefixEnd } from '../../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
@@ -35,6 +35,8 @@ const valuesPerPage = 500;
 /** The maximum number of keys of a directory: about 100 MB in memory. */
 const maxKeys = 250_000;
 const maxListings = 4;
+/** kine has no transaction that reads several ranges, so each takes a request. */
+const readsAtOnce = 8;
 
 interface Listing {
   readonly directory: Uint8Array;
@@ -76,8 +78,7 @@ export class KineReader implements KeyspaceReader {
    */
   async ranges(requests: readonly RangeRequest[], { signal }: CallOptions = {}): Promise<readonly RangeResult[]> {
     const current = await this.revision({ signal });
-    const results: RangeResult[] = [];
-    for (const request of requests) {
+    const read = async (request: RangeRequest): Promise<RangeResult> => {
       const reading = { revision: request.revision || current, signal };
       const all = request.rangeEnd ? await this.keysIn(request, reading) : await this.get(request.key, reading);
       const chosen = request.countOnly ? [] : all.slice(0, request.limit || undefined);
@@ -88,9 +89,9 @@ export class KineReader implements KeyspaceReader {
         keyValues = await this.withValues(chosen, reading);
       }
       const more = !request.countOnly && chosen.length < all.length;
-      results.push({ keyValues: keyValues.map(asInEtcd), count: all.length, more, revision: current });
-    }
-    return results;
+      return { keyValues: keyValues.map(asInEtcd), count: all.length, more, revision: current };
+    };
+    return mapAtOnce(requests, readsAtOnce, read);
   }
 
   /** Returns the key with its value, or nothing. */
