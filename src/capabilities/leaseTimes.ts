@@ -8,6 +8,7 @@ import { bytesFromText } from '#core/base/bytes';
 import { throwIfUnanswered } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions, KeyValue } from '#core/base/keyValue';
+import { BatchedReader } from '#core/keyspace/batchedReader';
 import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
 import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { decodeValue } from '#core/kubernetes/decodeValue';
@@ -30,9 +31,20 @@ const maxAhead = 60_000;
 /** The maximum number of Leases whose next renewal is looked for. One of them can belong to a node that has stopped. */
 const maxFollowed = 3;
 
+/** What the times of one answer are read from. */
+export interface TimeSource {
+  readonly reader: KeyspaceReader;
+  /** Reads the same keyspace. With it, the times of many revisions take the round trips of one. */
+  readonly batched: BatchedReader;
+}
+
+export function timeSourceOf(reader: KeyspaceReader, { signal }: CallOptions): TimeSource {
+  return { reader, batched: new BatchedReader(reader, { signal }) };
+}
+
 /** Returns true if the user can read Leases, so that they show the times of revisions. Never rejects. */
 export async function hasLeases(reader: KeyspaceReader, options: CallOptions = {}): Promise<boolean> {
-  return (await leasesAt(reader, undefined, options).catch(() => [])).length > 0;
+  return (await leasesAt(timeSourceOf(reader, options), undefined).catch(() => undefined))?.leases[0] !== undefined;
 }
 
 /**
@@ -40,18 +52,13 @@ export async function hasLeases(reader: KeyspaceReader, options: CallOptions = {
  * running. Undefined if there was no Lease.
  * @throws whatever the reader throws.
  */
-export async function readLeaseSpan(
-  reader: KeyspaceReader,
-  revision: bigint,
-  options: CallOptions = {},
-): Promise<RevisionTimeSpan | undefined> {
-  const leases = await leasesAt(reader, revision, options);
-  const [readable] = leases;
-  if (!readable) {
+export async function readLeaseSpan(source: TimeSource, revision: bigint): Promise<RevisionTimeSpan | undefined> {
+  const { reader, batched } = source;
+  const { leases, current } = await leasesAt(source, revision);
+  if (leases.length === 0) {
     return undefined;
   }
   const from = newestOf(leases);
-  const { revision: current } = await reader.range({ key: readable.keyValue.key, countOnly: true }, options);
   const later: bigint[] = [];
   for (let distance = 1n; later.at(-1) !== current && revision < current; distance *= 2n) {
     later.push(revision + distance < current ? revision + distance : current);
@@ -59,7 +66,7 @@ export async function readLeaseSpan(
   const followed = leases.toSorted((a, b) => b.time - a.time).slice(0, maxFollowed);
   const requests = followed.flatMap(({ keyValue: { key } }) => later.map(each => ({ key, revision: each })));
   // A log does not have every value.
-  const results = await reader.ranges(requests.slice(0, maxRangesTogether), options).catch(throwIfUnanswered);
+  const results = await batched.ranges(requests.slice(0, maxRangesTogether)).catch(throwIfUnanswered);
   const renewals = (results ?? []).flatMap(({ keyValues: [state] }, index) => {
     const { keyValue } = followed[Math.floor(index / later.length)] as RenewedLease;
     const time = state && state.modRevision !== keyValue.modRevision ? renewTime(state) : undefined;
@@ -78,22 +85,23 @@ interface RenewedLease {
   readonly time: number;
 }
 
+/** Returns the Leases at a revision, and the current revision. */
 async function leasesAt(
-  reader: KeyspaceReader,
+  { reader, batched }: TimeSource,
   revision: bigint | undefined,
-  options: CallOptions,
-): Promise<readonly RenewedLease[]> {
+): Promise<{ readonly leases: readonly RenewedLease[]; readonly current: bigint }> {
   const registries = (await knownRegistries(reader).catch(throwIfUnanswered)) ?? registryPrefixes;
   // Outside of kube-system and kube-node-lease, any tenant could write a wrong time.
   const ranges = registries
     .slice(0, maxRegistries)
     .map(prefix => ({ ...prefixRange(bytesFromText(`${prefix}/leases/kube-`)), limit: maxLeases, revision }));
-  const results = await reader.ranges(ranges, options);
+  const results = await batched.ranges(ranges);
   const latest = Date.now() + maxAhead;
-  return results
+  const leases = results
     .flatMap(({ keyValues }) => keyValues)
     .map(keyValue => ({ keyValue, time: renewTime(keyValue) ?? Number.POSITIVE_INFINITY }))
     .filter(({ time }) => time <= latest);
+  return { leases, current: results[0]?.revision ?? 0n };
 }
 
 function newestOf(leases: readonly RenewedLease[]): number {

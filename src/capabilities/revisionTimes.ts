@@ -4,13 +4,13 @@
  * from the Leases of Kubernetes (`leaseTimes.ts`).
  */
 
-import { runsOf } from '#core/base/collections';
+import { getOrCreate, runsOf } from '#core/base/collections';
 import { isUnanswered, throwIfAborted, throwUnless } from '#core/base/errors';
 import type { CallOptions } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { currentRevision } from '#core/keyspace/readKey';
 import type { PastRevision, RevisionTimeSpan } from '#core/keyspace/revisionClock';
-import { hasLeases, readLeaseSpan } from './leaseTimes';
+import { hasLeases, readLeaseSpan, type TimeSource, timeSourceOf } from './leaseTimes';
 
 /** Milliseconds. Somebody who has just connected has no use for the times since then. */
 const minKnown = 60_000;
@@ -38,18 +38,27 @@ export interface TimeOptions extends CallOptions {
 export function timeOfRevision(
   reader: KeyspaceReader,
   revision: bigint,
-  { onUnanswered, ...options }: TimeOptions = {},
+  options: TimeOptions = {},
 ): Promise<RevisionTimeSpan | undefined> {
-  return readTime(reader, revision, options).catch(error => {
+  return findTime(timeSourceOf(reader, options), revision, options);
+}
+
+function findTime(
+  source: TimeSource,
+  revision: bigint,
+  { onUnanswered, isExact }: TimeOptions,
+): Promise<RevisionTimeSpan | undefined> {
+  return readTime(source, revision, isExact).catch(error => {
     if (isUnanswered(error)) {
       onUnanswered?.();
     }
-    return reader.clock?.timeOf(revision);
+    return source.reader.clock?.timeOf(revision);
   });
 }
 
-/** The number of times that are read at once. Each can read the Leases of all nodes. */
-const timesAtOnce = 16;
+/** The number of times that are read first. Each can read the Leases of all nodes, and often they settle the others. */
+const firstTimes = 16;
+const maxTimesAtOnce = 256;
 
 /**
  * Returns when each of several revisions was written, in few round trips. A revision between two revisions with the
@@ -63,10 +72,12 @@ export async function timesOfRevisions(
 ): Promise<ReadonlyMap<bigint, RevisionTimeSpan | undefined>> {
   const sorted = [...new Set(revisions)].sort((a, b) => Number(a - b));
   const read = new Map<bigint, RevisionTimeSpan | undefined>();
+  const source = timeSourceOf(reader, options);
   let open: readonly bigint[] = sorted;
   while (open.length > 0 && read.size < maxReads && !options.signal?.aborted) {
-    const chosen = spreadOver(open, timesAtOnce);
-    await Promise.all(chosen.map(async each => read.set(each, await timeOfRevision(reader, each, options))));
+    // With a limit, each round must show where the next reads are of most use.
+    const chosen = spreadOver(open, read.size === 0 || Number.isFinite(maxReads) ? firstTimes : maxTimesAtOnce);
+    await Promise.all(chosen.map(async each => read.set(each, await findTime(source, each, options))));
     open = listUnread(sorted, read)
       .filter(({ before, after }) => before?.from !== after?.from || before?.to !== after?.to)
       .flatMap(run => run.revisions);
@@ -101,11 +112,8 @@ function spreadOver<Item>(items: readonly Item[], count: number): readonly Item[
  * Like {@link timeOfRevision}.
  * @throws any error of the reader, unless it means that no Lease of that revision can be read.
  */
-async function readTime(
-  reader: KeyspaceReader,
-  revision: bigint,
-  { isExact = false, ...options }: TimeOptions,
-): Promise<RevisionTimeSpan | undefined> {
+async function readTime(source: TimeSource, revision: bigint, isExact = false): Promise<RevisionTimeSpan | undefined> {
+  const { reader } = source;
   const recorded = reader.recordedTimeOf?.(revision);
   if (recorded !== undefined) {
     return { from: recorded, to: recorded };
@@ -114,7 +122,7 @@ async function readTime(
   if (seen && seen.to - seen.from <= exact) {
     return seen;
   }
-  const renewed = await readLeaseSpan(reader, revision, options).catch((error: unknown) => {
+  const renewed = await readLeaseSpan(source, revision).catch((error: unknown) => {
     throwUnless(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied');
     return undefined;
   });
@@ -150,8 +158,10 @@ export async function revisionAtTime(
   if (seen && time - seen.time <= exact) {
     return { kind: 'found', ...seen };
   }
+  const source = timeSourceOf(reader, { signal });
+  const times = new Map<bigint, Promise<RevisionTimeSpan | undefined>>();
   // A read that fails must not pass for a revision without a time: a compaction would remove too much.
-  const timeOf = (revision: bigint) => readTime(reader, revision, { signal, isExact: true });
+  const timeOf = (revision: bigint) => getOrCreate(times, revision, () => readTime(source, revision, true));
   const current = await currentRevision(reader, { signal });
   const end = reader.clock ? undefined : await timeOf(current);
   // With 02:40 for a file of last week, its last state would pass for that of today.
@@ -164,6 +174,9 @@ export async function revisionAtTime(
   while (firstLater - last > 1n) {
     throwIfAborted(signal);
     const middle = (last + firstLater) / 2n;
+    if (reader.clock && !times.has(middle)) {
+      await Promise.all(listMiddles(last, firstLater, stepsAtOnce).map(timeOf));
+    }
     [last, firstLater] = ((await timeOf(middle))?.to ?? 0) > time ? [last, middle] : [middle, firstLater];
   }
   let lastTime: number | undefined;
@@ -177,6 +190,18 @@ export async function revisionAtTime(
   }
   const first = await timeOf(firstLater);
   return first ? { kind: 'tooEarly', first: { revision: firstLater, time: first.to } } : { kind: 'unknown' };
+}
+
+/** The steps of a binary search in a cluster that share their round trips. They take 15 times instead of 4. */
+const stepsAtOnce = 4;
+
+/** Returns the revisions that the next steps of a binary search can ask for. */
+function listMiddles(low: bigint, high: bigint, steps: number): readonly bigint[] {
+  if (steps === 0 || high - low <= 1n) {
+    return [];
+  }
+  const middle = (low + high) / 2n;
+  return [middle, ...listMiddles(low, middle, steps - 1), ...listMiddles(middle, high, steps - 1)];
 }
 
 /**
