@@ -1,16 +1,16 @@
 /** Finds the keys that were deleted. */
 
 import { emptyBytes } from '../base/bytes';
-import { batchesOf } from '../base/collections';
-import { throwIfAborted } from '../base/errors';
+import { batchesOf, presentItems } from '../base/collections';
 import type { KeyRange } from '../base/keyRange';
 import { nextKey } from '../base/keyRange';
 import type { CallOptions } from '../base/keyValue';
+import { BatchedReader } from './batchedReader';
 import type { CompareOptions, KeyDifference } from './compareKeyspaces';
 import { compareKeyspaces, differenceOf } from './compareKeyspaces';
 import type { KeyspaceReader } from './keyspaceReader';
 import { multiRangeLimits } from './keyspaceReader';
-import { readPastKeys } from './readKey';
+import { readKeyAtRevision } from './readKey';
 
 /**
  * What is known about the end of a key that had a lease. etcd stores the same deletion in each case.
@@ -79,25 +79,30 @@ export interface DeletedKeysOptions extends CallOptions {
   readonly current?: KeyspaceReader;
 }
 
+/** The reads have no values, so eight transactions are sent side by side. */
+const checkedAtOnce = { ...multiRangeLimits, maxItems: 8 * multiRangeLimits.maxItems };
+
 /** Yields the keys that were deleted and do not exist now, in key order. */
 export async function* deletedKeys(
   reader: KeyspaceReader,
   deletions: readonly Deletion[],
   { signal, current: now = reader }: DeletedKeysOptions = {},
 ): AsyncGenerator<DeletedKey, void, undefined> {
-  for (const part of batchesOf(deletions, multiRangeLimits)) {
-    throwIfAborted(signal);
-    const requests = part.map(({ key }) => ({ key, countOnly: true }));
-    // A key that a file has again at its end has a later value than this deletion: see `keysDeletedLater`.
-    const counts = await Promise.all([...new Set([reader, now])].map(each => each.ranges(requests, { signal })));
-    const missing = part.filter((_, index) => counts.every(results => results[index]?.count === 0));
-    const before = missing.map(({ key, revision }) => ({ key, revision: revision - 1n }));
-    for (const [index, left] of (await readPastKeys(reader, before, { signal, keysOnly: true })).entries()) {
-      const difference = left === 'compacted' ? undefined : differenceOf(left, undefined);
-      if (difference) {
-        yield { ...difference, leftRevision: before[index]?.revision ?? 0n };
-      }
+  const past = new BatchedReader(reader, { signal });
+  // A key that a file has again at its end has a later value than this deletion: see `keysDeletedLater`.
+  const presents = now === reader ? [past] : [past, new BatchedReader(now, { signal })];
+  const findLastState = async ({ key, revision }: Deletion): Promise<DeletedKey | undefined> => {
+    const counts = await Promise.all(presents.map(each => each.range({ key, countOnly: true })));
+    if (counts.some(({ count }) => count > 0)) {
+      return undefined;
     }
+    const leftRevision = revision - 1n;
+    const left = await readKeyAtRevision(past, key, { revision: leftRevision, keysOnly: true });
+    const difference = left === 'compacted' ? undefined : differenceOf(left, undefined);
+    return difference && { ...difference, leftRevision };
+  };
+  for (const part of batchesOf(deletions, checkedAtOnce)) {
+    yield* presentItems(await Promise.all(part.map(findLastState)));
   }
 }
 

@@ -22,7 +22,7 @@ import type { ReturningKey, ReturnPlan } from './internal/restoration/planReturn
 import { planReturn } from './internal/restoration/planReturn';
 import type { ObjectLinks } from './objectLinks';
 import { readObjectLinks } from './objectLinks';
-import { readAtOnce, readFormerStates, usableStates } from './usableStates';
+import { readFormerStates, usableStates } from './usableStates';
 import type { ValueCodec } from './valueCodec';
 import { valueToWrite, withLaterGeneration } from './valueToWrite';
 
@@ -164,12 +164,8 @@ async function listChanges(
   { uids, bindings, signal }: Pick<RestorationPlan, 'uids'> & Partial<Pick<ClaimedVolumes, 'bindings'>> & CallOptions,
 ): Promise<NextChanges> {
   const missing = batch.filter(({ state }) => !state);
-  const read = new Map<PlannedKey, KeyValue | undefined | 'compacted'>();
-  for (const part of batchesOf(missing, readAtOnce)) {
-    for (const [index, state] of (await readFormerStates(reader, part, { signal })).entries()) {
-      read.set(part[index] as PlannedKey, state);
-    }
-  }
+  const states = await readFormerStates(reader, missing, { signal });
+  const read = new Map(missing.map((planned, index) => [planned, states[index]]));
   const wanted = new Map<PlannedKey, DesiredKey>();
   for (const planned of batch) {
     const { key, lease, state = read.get(planned) } = planned;

@@ -1,17 +1,14 @@
 /** Finds the former states in which deleted objects can be restored. */
 
-import type { BatchLimits } from '../base/collections';
-import { batchesOf } from '../base/collections';
-import { throwIfAborted } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import type { CallOptions, KeyValue } from '../base/keyValue';
+import { BatchedReader } from '../keyspace/batchedReader';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import type { PastKey } from '../keyspace/readKey';
-import { readKeyAtRevision, readPastKeys } from '../keyspace/readKey';
+import { readKeyAtRevision } from '../keyspace/readKey';
 import { decodeValue } from '../kubernetes/decodeValue';
 import { isBeingDeleted } from '../kubernetes/json';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
-import { keysPerTransaction } from './changePlan';
 
 /** The maximum number of writes to go back. After a request for deletion, each finalizer costs a write or two. */
 const maxWrites = 50;
@@ -48,12 +45,6 @@ export async function beforeDeletion(
   return { keyValue: state, revision: readAt };
 }
 
-/** The keys whose values are read at the same time, in several requests. */
-export const readAtOnce: BatchLimits<Pick<KeyValue, 'key'>> = {
-  ...keysPerTransaction,
-  maxItems: 4 * keysPerTransaction.maxItems,
-};
-
 export interface UsableState<T> {
   readonly former: T;
   /** With the revision at which it can be read. Absent if it is no longer available. */
@@ -80,43 +71,31 @@ export async function* usableStates<T extends PastKey>(
     const end = ends.get(`${prefix}/${described?.namespace}`);
     return end !== undefined && end < object.revision ? end : object.revision;
   };
+  const batched = new BatchedReader(reader, options);
+  const read = async (former: T) => ({ former, state: await findUsableState(batched, former, endOf(former)) });
   for (const group of [objects.filter(isNamespace), objects.filter(object => !isNamespace(object))]) {
-    for (const part of batchesOf(group, readAtOnce)) {
-      throwIfAborted(options.signal);
-      const wanted = part.map(object => ({ key: object.key, revision: endOf(object) }));
-      const lastStates = await readFormerStates(reader, wanted, options);
-      // Each Pod and Job was marked before its deletion, and going back to before the mark takes round trips.
-      const states = await Promise.all(
-        part.map((former, index) =>
-          findUsableState(reader, former, wanted[index] as PastKey, lastStates[index], options),
-        ),
-      );
-      for (const [index, state] of states.entries()) {
-        await yieldIfDue();
-        const former = part[index] as T;
-        if (state && isNamespace(former)) {
-          const { prefix, described } = places.get(former) ?? {};
-          ends.set(`${prefix}/${described?.name}`, state.revision);
-        }
-        yield { former, ...(state && { state }) };
+    for await (const { former, state } of batched.each(group, read)) {
+      await yieldIfDue();
+      if (state && isNamespace(former)) {
+        const { prefix, described } = places.get(former) ?? {};
+        ends.set(`${prefix}/${described?.name}`, state.revision);
       }
+      yield { former, ...(state && { state }) };
     }
   }
 }
 
-/** @param found The state of the object at the revision of `wanted`. It can have been created after that. */
+/** @param revision The last one at which the object is of use. It can have been created after that. */
 async function findUsableState(
-  reader: KeyspaceReader,
+  reader: BatchedReader,
   former: PastKey,
-  { key, revision }: PastKey,
-  found: KeyValue | undefined | 'compacted',
-  options: CallOptions,
+  revision: bigint,
 ): Promise<UsableState<unknown>['state']> {
+  const found = await readKeyAtRevision(reader, former.key, { revision });
   const isLate = (found === undefined || found === 'compacted') && revision < former.revision;
   const readAt = isLate ? former.revision : revision;
-  const last = isLate ? await readKeyAtRevision(reader, key, { ...options, revision: readAt }) : found;
-  await yieldIfDue();
-  return last && last !== 'compacted' ? beforeDeletion(reader, last, readAt, options) : undefined;
+  const last = isLate ? await readKeyAtRevision(reader, former.key, { revision: readAt }) : found;
+  return last && last !== 'compacted' ? beforeDeletion(reader, last, readAt) : undefined;
 }
 
 /** Returns keys as `readPastKeys` does, however many there are. */
@@ -125,7 +104,6 @@ export async function readFormerStates(
   keys: readonly PastKey[],
   options: CallOptions,
 ): Promise<readonly (KeyValue | undefined | 'compacted')[]> {
-  return (
-    await Promise.all(batchesOf(keys, keysPerTransaction).map(part => readPastKeys(reader, part, options)))
-  ).flat();
+  const batched = new BatchedReader(reader, options);
+  return batched.map(keys, ({ key, revision }) => readKeyAtRevision(batched, key, { revision }));
 }

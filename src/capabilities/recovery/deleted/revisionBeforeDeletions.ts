@@ -1,10 +1,9 @@
-import { batchesOf } from '#core/base/collections';
 import type { CallOptions } from '#core/base/keyValue';
+import { BatchedReader } from '#core/keyspace/batchedReader';
 import type { DeletedKey } from '#core/keyspace/deletedKeys';
 import { keyText } from '#core/keyspace/keyText';
 import { readKeyAtRevision } from '#core/keyspace/readKey';
 import { placeOfStoredKey } from '#core/kubernetes/registryObjects';
-import { keysPerTransaction } from '#core/writes/changePlan';
 import { whatItDependsOn } from '#core/writes/objectLinks';
 import { beforeDeletion } from '#core/writes/usableStates';
 import { prefixesOfSources } from '../../knownRegistries';
@@ -25,29 +24,28 @@ export async function revisionBeforeDeletions(
   options: CallOptions = {},
 ): Promise<bigint | undefined> {
   const oldestFirst = deletions.toSorted((a, b) => Number(a.leftRevision - b.leftRevision));
-  let revision = oldestFirst[0]?.leftRevision;
-  if (revision === undefined) {
+  const [oldest] = oldestFirst;
+  if (!oldest) {
     return undefined;
   }
+  let revision = oldest.leftRevision;
   const etcdPrefixes = await prefixesOfSources(source);
-  const { wholeReader: reader } = source;
+  const reader = new BatchedReader(source.wholeReader, options);
   const unmarked = async (key: Uint8Array, at: bigint) => {
-    const stored = await readKeyAtRevision(reader, key, { ...options, revision: at });
-    return typeof stored === 'object' ? (await beforeDeletion(reader, stored, at, options))?.revision : at;
+    const stored = await readKeyAtRevision(reader, key, { revision: at });
+    return typeof stored === 'object' ? (await beforeDeletion(reader, stored, at))?.revision : at;
   };
   const keys = oldestFirst.slice(0, maxObjects).flatMap(({ key }) => {
     const place = placeOfStoredKey(key, etcdPrefixes);
     return place ? [key, ...Object.values(whatItDependsOn(place))] : [];
   });
   // An object that is removed later, such as a Pod with a grace period, can have been marked first.
-  for (const batch of batchesOf([...new Map(keys.map(key => [keyText(key), { key }])).values()], keysPerTransaction)) {
-    const at: bigint = revision;
-    for (const before of await Promise.all(batch.map(({ key }) => unmarked(key, at)))) {
-      if (before === undefined) {
-        return undefined;
-      }
-      revision = before < revision ? before : revision;
+  const distinct = new Map(keys.map(key => [keyText(key), key]));
+  for await (const before of reader.each([...distinct.values()], key => unmarked(key, revision))) {
+    if (before === undefined) {
+      return undefined;
     }
+    revision = before < revision ? before : revision;
   }
   return revision;
 }
