@@ -3,6 +3,7 @@ import { presentItems } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
 import type { ShapeType } from '#core/base/shape';
 import { searchValues } from '#core/inspection/searchValues';
+import { BatchedReader } from '#core/keyspace/batchedReader';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { currentRevision, readKey } from '#core/keyspace/readKey';
@@ -143,9 +144,13 @@ async function* kindsFirst(found: AsyncIterable<Match>, query: KeyQuery): AsyncG
  * pipelines and tickets.
  */
 async function withoutSecretLines(reader: KeyspaceReader, matches: readonly Match[], { signal }: RunContext) {
+  const batched = new BatchedReader(reader, { signal });
+  const read = async (match: Match) => ({
+    match,
+    stored: match.lines?.length ? await readKey(batched, match.key) : undefined,
+  });
   const shown: Match[] = [];
-  for (const match of matches) {
-    const stored = match.lines?.length ? await readKey(reader, match.key, { signal }) : undefined;
+  for await (const { match, stored } of batched.each(matches, read)) {
     const mayShow = stored && !(await hasSecretInThread(match.key, stored.value, reader.etcdPrefixes));
     const lines = match.lines?.filter(
       ({ text }) => mayShow && !hasOpaque(text, /[\w./-]+(?="?[:=])/.exec(text)?.[0] ?? ''),
