@@ -7,7 +7,7 @@
 import { EtcdscopeError, hasCode, throwIfAborted } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { laterRevision } from '../base/keyValue';
-import { readEarlierStates } from './internal/earlierStates';
+import { readEarlierStates } from './earlierStates';
 import type { KeyspaceReader } from './keyspaceReader';
 import { maxPastRevisions } from './replayLimits';
 
@@ -38,8 +38,10 @@ export interface LiveHistoryOptions extends CallOptions {
 }
 
 const maxRevisions = 500;
-/** The number of revisions that one step of a walk looks for: more than a screen has rows. */
-const revisionsOfStep = 64;
+/** The number of revisions that the first step of a walk looks for: more than a screen has rows. */
+const revisionsOfFirstStep = 64;
+/** Each step begins and ends with a few single reads, so longer steps take fewer round trips in all. */
+const revisionsOfLaterStep = 256;
 const maxEvents = 10_000n;
 /** The maximum number of times to search the events for revisions before a creation of the key. */
 const maxWindows = 4;
@@ -107,7 +109,8 @@ export class KeyHistoryWalk {
       this.end = 'beginning';
       return;
     }
-    const { states, isCompacted } = await readEarlierStates(source, key, { revision, count: revisionsOfStep, signal });
+    const count = this.found.length === 0 ? revisionsOfFirstStep : revisionsOfLaterStep;
+    const { states, isCompacted } = await readEarlierStates(source, key, { revision, count, signal });
     if (states.length > 0 || !isCompacted) {
       this.lastIsReadable();
     }

@@ -1,8 +1,11 @@
 /** Reads the values that a key had since it was created, from its own keyspace and from files of the same cluster. */
+
 import { equalBytes } from '#core/base/bytes';
 import { throwIfAborted } from '#core/base/errors';
 import { yieldIfDue } from '#core/base/eventLoop';
-import type { KeyValue } from '#core/base/keyValue';
+import type { KeyValue, RangeResult } from '#core/base/keyValue';
+import { BatchedReader } from '#core/keyspace/batchedReader';
+import { readEarlierStates } from '#core/keyspace/earlierStates';
 import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
 import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
@@ -61,7 +64,7 @@ export interface StateOptions extends AuditContext {
   readonly earlier?: readonly WrittenState[] | undefined;
 }
 
-/** The maximum number of states to read from each source. Each state of a cluster takes one request. */
+/** The maximum number of states to read from each source. */
 const maxStates = 50;
 /** A rollout writes the status of its Deployment about ten times. */
 const maxBrief = 16;
@@ -126,6 +129,10 @@ async function ownValues(
   const history = await source.file?.historyOf(key, { signal });
   const estimates = new Set(history?.revisions.filter(each => each.isLikely).map(each => each.modRevision));
   const first = await reader.range({ key, revision }, { signal });
+  const batched = new BatchedReader(reader, { signal });
+  if (source.store && !isBrief && earlier.length === 0) {
+    await prefetchValues(batched, first);
+  }
   const values: FoundValue[] = [];
   let [keyValue]: readonly (KeyValue | undefined | 'compacted')[] = first.keyValues;
   let at = revision ?? first.revision;
@@ -154,13 +161,27 @@ async function ownValues(
     keyValue =
       same?.replaced === 'next' && next?.source.wholeReader === reader && equalBytes(same.keyValue.value, value)
         ? next.keyValue
-        : await readKeyAtRevision(reader, key, { revision: at, signal });
+        : await readKeyAtRevision(batched, key, { revision: at });
     if (keyValue !== 'compacted') {
       // The revision before the write is not compacted, so the revision of the write is readable too.
       values.push({ ...(values.pop() as FoundValue), readRevision: modRevision });
     }
   }
   return { values, isCut: false };
+}
+
+/** Finds the earlier writes of a key in a few round trips, and lets the reader remember the values before them. */
+async function prefetchValues(reader: BatchedReader, { keyValues: [newest] }: RangeResult): Promise<void> {
+  if (!newest || newest.version === 1n) {
+    return;
+  }
+  const { key, value, modRevision } = newest;
+  const count = Math.min(maxStates, Math.ceil(maxBytes / value.length));
+  const { states } = await readEarlierStates(reader, key, { revision: modRevision - 1n, count });
+  const replacing = [newest, ...states.map(({ keyValue }) => keyValue)].filter(({ version }) => version !== 1n);
+  await reader.map(replacing.slice(0, count), async each => {
+    await readKeyAtRevision(reader, key, { revision: each.modRevision - 1n });
+  });
 }
 
 /** Returns the values that a file has for a key, from its creation up to the state `newest`. */
@@ -201,7 +222,7 @@ async function readStates(values: readonly FoundValue[], options: StateOptions):
   const { signal, isBrief, earlier = [] } = options;
   const objects = await decodeStates(values, options);
   const states: WrittenState[] = [];
-  let searches = 0;
+  const searched = new Set<number>();
   for (const [index, found] of values.entries()) {
     const { source, keyValue } = found;
     const object = objects[index] as ObjectState;
@@ -216,16 +237,21 @@ async function readStates(values: readonly FoundValue[], options: StateOptions):
     const known = earlier.find(each => each.keyValue.modRevision === keyValue.modRevision)?.time;
     const isStatus = replaced === 'next' && isStatusWrite(objects[index + 1], object);
     const isShown = index === 0 || (!isStatus && replaced !== 'unknown' && states.every(each => each.isStatus));
-    const isSearched = !known && (isBrief ? isShown : recorded?.time === undefined && searches++ < maxTimes);
-    let time = known;
-    if (recorded?.time !== undefined) {
-      time = { from: recorded.time, to: recorded.time };
-    } else if (isSearched) {
-      time = await timeOfRevision(source.reader, keyValue.modRevision, { signal, isExact: true });
+    const isSearched = !known && (isBrief ? isShown : searched.size < maxTimes);
+    const time = recorded?.time === undefined ? known : { from: recorded.time, to: recorded.time };
+    if (isSearched && !time) {
+      searched.add(index);
     }
     states.push({ ...found, ...object, replaced, isStatus, writer: isOwn ? 'thisWindow' : recorded?.manager, time });
   }
-  return states;
+  return Promise.all(
+    states.map(async (state, index) => {
+      const { source, keyValue } = state;
+      return searched.has(index)
+        ? { ...state, time: await timeOfRevision(source.reader, keyValue.modRevision, { signal, isExact: true }) }
+        : state;
+    }),
+  );
 }
 
 /** Returns what an object records about its write, and the recorded time if that write has created it. */

@@ -3,10 +3,10 @@
  * write, but following that chain takes a round trip for each write. So many revisions are read at once, and the
  * versions of the states show how many writes are still missing between them.
  */
-import { throwIfAborted } from '../../base/errors';
-import { type CallOptions, type KeyValue, laterRevision } from '../../base/keyValue';
-import type { KeyspaceReader } from '../keyspaceReader';
-import { readKeyAtRevision } from '../readKey';
+import { throwIfAborted } from '../base/errors';
+import { type CallOptions, type KeyValue, laterRevision } from '../base/keyValue';
+import type { KeyspaceReader } from './keyspaceReader';
+import { readKeyAtRevision } from './readKey';
 
 /** A state of a key without its value, and a revision at which it can be read. */
 export interface EarlierState {
