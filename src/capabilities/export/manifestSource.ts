@@ -1,16 +1,16 @@
 /** What to export: the keys of a row in the tree, of a whole namespace, or those that another feature lists. */
+
 import { emptyBytes } from '#core/base/bytes';
-import { batchesOf } from '#core/base/collections';
 import { throwIfAborted } from '#core/base/errors';
 import { yieldIfDue } from '#core/base/eventLoop';
 import type { KeyValue } from '#core/base/keyValue';
+import { BatchedReader } from '#core/keyspace/batchedReader';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
-import { currentRevision, type PastKey, readPastKeys } from '#core/keyspace/readKey';
+import { currentRevision, type PastKey, readKeyAtRevision } from '#core/keyspace/readKey';
 import { walkValues } from '#core/keyspace/walkValues';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { ManifestList } from '#core/kubernetes/manifests';
 import { isInNamespace, namespaceOfKey } from '#core/kubernetes/registryObjects';
-import { keysPerTransaction } from '#core/writes/changePlan';
 import type { RunContext } from '../capability';
 import { readShownContent } from '../keyContent';
 
@@ -77,12 +77,16 @@ async function* readTarget(
   const namespace = 'key' in target ? namespaceOfKey(target.key, reader.etcdPrefixes) : undefined;
   if ('keys' in target) {
     let read = 0;
-    for (const part of batchesOf(target.keys, keysPerTransaction)) {
-      const states = await readPastKeys(reader, part, { signal });
-      read += part.length;
+    const batched = new BatchedReader(reader, { signal });
+    const readState = async ({ key, revision }: PastKey) => ({
+      key,
+      state: await readKeyAtRevision(batched, key, { revision }),
+    });
+    for await (const page of batched.pages(target.keys, readState)) {
+      read += page.length;
       yield {
-        keyValues: states.filter(state => state !== undefined && state !== 'compacted'),
-        withoutValue: part.filter((_, index) => states[index] === 'compacted').map(({ key }) => key),
+        keyValues: page.flatMap(({ state }) => (typeof state === 'object' ? state : [])),
+        withoutValue: page.filter(({ state }) => state === 'compacted').map(({ key }) => key),
         share: read / target.keys.length,
       };
     }
@@ -107,11 +111,10 @@ async function* readKeys(
   keys: readonly Uint8Array[],
   signal: AbortSignal | undefined,
 ): AsyncGenerator<ManifestPage, void, undefined> {
-  const requests = keys.map(key => ({ key, allowsMissingValues: true }));
+  const batched = new BatchedReader(reader, { signal });
   let read = 0;
-  for (const part of batchesOf(requests, keysPerTransaction)) {
-    const results = await reader.ranges(part, { signal });
-    read += part.length;
+  for await (const results of batched.pages(keys, key => batched.range({ key, allowsMissingValues: true }))) {
+    read += results.length;
     yield pageOf(
       results.flatMap(result => result.keyValues),
       read / keys.length,

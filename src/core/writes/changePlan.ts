@@ -2,13 +2,14 @@
  * Changes of many keys as data: what each of them is now, and what it is to become. A plan can be shown before it is
  * carried out, and its reverse undoes it.
  */
+
 import { emptyBytes, equalBytes, latin1FromBytes } from '../base/bytes';
 import type { BatchLimits } from '../base/collections';
-import { batchesOf } from '../base/collections';
-import { throwIfAborted } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
+import { BatchedReader } from '../keyspace/batchedReader';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { maxKeyBytesTogether, multiRangeLimits } from '../keyspace/keyspaceReader';
+import { maxKeyBytesTogether } from '../keyspace/keyspaceReader';
+import { readKey } from '../keyspace/readKey';
 
 /** What a key is to become. */
 export interface DesiredKey {
@@ -60,16 +61,12 @@ export const keysPerTransaction: BatchLimits<DesiredKey> = {
  * @throws any error of the reader; `cancelled`.
  */
 export async function* withCurrentStates<T extends Pick<KeyValue, 'key'>>(
-  reader: Pick<KeyspaceReader, 'ranges'>,
+  reader: KeyspaceReader,
   items: readonly T[],
   { signal, keysOnly = false }: CallOptions & { readonly keysOnly?: boolean },
 ): AsyncGenerator<readonly [T, KeyValue | undefined]> {
-  for (const part of batchesOf<T>(items, keysOnly ? multiRangeLimits : keysPerTransaction)) {
-    throwIfAborted(signal);
-    const requests = part.map(({ key }) => ({ key, keysOnly }));
-    const results = await reader.ranges(requests, { signal });
-    yield* part.map((item, index) => [item, results[index]?.keyValues[0]] as const);
-  }
+  const batched = new BatchedReader(reader, { signal });
+  yield* batched.each(items, async item => [item, await readKey(batched, item.key, { keysOnly })] as const);
 }
 
 /** The maximum size of the former values of a plan, in bytes. Those of further keys are not kept. */
