@@ -1,9 +1,11 @@
 /** Reads only some spans of a keyspace. */
 
+import { batchesOf } from '../base/collections';
+import { mapAtOnce } from '../base/concurrency';
 import { EtcdscopeError } from '../base/errors';
 import type { CallOptions, RangeRequest, RangeResult } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
-import { maxRangesTogether } from './keyspaceReader';
+import { multiRangeLimits } from './keyspaceReader';
 import type { Span } from './spans';
 import { clipSpansToRange } from './spans';
 
@@ -79,25 +81,29 @@ async function join(
   return { keyValues, count, revision, more: !request.countOnly && keyValues.length < count };
 }
 
+const countsAtOnce = 4;
+
 /** Reads any number of ranges in as few calls as possible, all at the revision of the first. */
 export async function readRangesInBatches(
   source: KeyspaceReader,
   requests: readonly RangeRequest[],
   options?: CallOptions,
 ): Promise<readonly RangeResult[]> {
-  const results: RangeResult[] = [];
-  while (results.length < requests.length) {
-    const revision = results[0]?.revision;
-    const together = requests
-      .slice(results.length, results.length + maxRangesTogether)
-      .map(request => ({ ...request, revision: request.revision ?? revision }));
+  const read = async (batch: readonly RangeRequest[], revision?: bigint) => {
+    const together = batch.map(request => ({ ...request, revision: request.revision ?? revision }));
     const [only] = together;
-    const read =
+    const results =
       together.length === 1 && only ? [await source.range(only, options)] : await source.ranges(together, options);
-    if (read.length !== together.length) {
+    if (results.length !== together.length) {
       throw new EtcdscopeError('call.failed', { reason: 'wrong number of answers', asked: together.length });
     }
-    results.push(...read);
-  }
-  return results;
+    return results;
+  };
+  const batches = batchesOf(requests, multiRangeLimits);
+  const [first] = requests.every(({ revision }) => revision) ? [] : batches;
+  const ofFirst = first ? await read(first) : [];
+  // Counts are small, so their batches can be under way together.
+  const atOnce = requests.every(({ countOnly }) => countOnly) ? countsAtOnce : 1;
+  const others = await mapAtOnce(batches.slice(first ? 1 : 0), atOnce, batch => read(batch, ofFirst[0]?.revision));
+  return [...ofFirst, ...others.flat()];
 }

@@ -172,6 +172,14 @@ export function unitedSpans(ranges: readonly KeyRange[]): readonly Span[] {
   return united;
 }
 
+/** Returns the parts of spans that are in none of the others. All lists are disjoint, and in key order. */
+export function subtractSpans(spans: readonly Span[], others: readonly Span[]): readonly Span[] {
+  return spans.flatMap(span => {
+    const boundaries = clipSpansToRange(others, span).flatMap(({ key, rangeEnd }) => [key, rangeEnd]);
+    return cutSpan(span, boundaries).filter(({ key }) => !isInSpans(key, others));
+  });
+}
+
 /** Returns the intersections of the parts with a range. */
 export function clipSpansToRange(parts: readonly Span[], { key, rangeEnd }: Span): readonly Span[] {
   return parts

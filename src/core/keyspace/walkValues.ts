@@ -5,14 +5,14 @@ import type { BatchLimits } from '../base/collections';
 import { batchesOf } from '../base/collections';
 import { hasCode } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
-import { isBeforeRangeEnd, nextKey, prefixRange } from '../base/keyRange';
+import { isBeforeRangeEnd, nextKey } from '../base/keyRange';
 import type { KeyValue, RangeRequest } from '../base/keyValue';
 import { freeMemory } from '../base/memory';
 import { PageSize } from './internal/pageSize';
 import { RevisionWalk } from './internal/revisionWalk';
 import type { KeyspaceReader } from './keyspaceReader';
 import type { Span } from './spans';
-import { cutSpan, disjointSpans } from './spans';
+import { disjointSpans, subtractSpans } from './spans';
 
 export interface WalkValuesOptions extends Pick<RangeRequest, 'allowsMissingValues'> {
   /** True if values can share the memory of their page: for callers that do not keep them. */
@@ -101,7 +101,7 @@ export async function* walkSpans(
   options: WalkValuesOptions = {},
 ): AsyncGenerator<ValuesPage, void, undefined> {
   const size = options.keysOnly ? new PageSize(maxKeysWithoutValues, firstKeysWithoutValues) : new PageSize();
-  let spans = (options.except ?? []).map(prefixRange).reduce(without, whole);
+  let spans = subtractSpans(whole, disjointSpans(options.except ?? []));
   let walked = 0;
   let moves = 0;
   let retriesWithoutProgress = 0;
@@ -133,13 +133,6 @@ export async function* walkSpans(
       walk?.close();
     }
   }
-}
-
-/** Returns the parts of ascending spans that are outside `except`. */
-function without(spans: readonly Span[], except: Span): readonly Span[] {
-  return spans
-    .flatMap(span => cutSpan(span, [except.key, except.rangeEnd]))
-    .filter(({ key }) => compareBytes(key, except.key) < 0 || !isBeforeRangeEnd(key, except.rangeEnd));
 }
 
 /** Returns the parts of ascending spans after a key. */
