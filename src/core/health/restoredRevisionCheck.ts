@@ -1,4 +1,5 @@
 import type { Evaluation } from './checkResult';
+import type { HealthFacts } from './healthFacts';
 import { defineCheck } from './internal/checks/defineCheck';
 
 /** An API server has a watch for each resource. */
@@ -29,11 +30,8 @@ export const restoredRevisionCheck = defineCheck({
   threatensService: false,
   isLasting: true,
   evaluate: ({ kubernetes, members, compaction, apiServersSince = 0n }): Evaluation<RestoredRevisionMeasures> => {
-    const ahead = members.flatMap(({ status: { value } }) => (value ? [value.header.revision - value.raftIndex] : []));
-    const revision = ahead.reduce((least, each) => (each < least ? each : least), ahead[0] ?? 0n);
-    const watchers = members.reduce((sum, { metrics }) => sum + (metrics.value?.watchers ?? 0), 0);
-    const areRestarted = apiServersSince > revision + revisionsToReconnect;
-    if (!kubernetes || revision <= 0n || watchers < minWatchersOfApiServer || areRestarted) {
+    const revision = findRestoredRevision(members);
+    if (!kubernetes || revision === undefined || apiServersSince > revision + revisionsToReconnect) {
       return undefined;
     }
     const isProven = compaction.value !== undefined && compaction.value.compactRevision < revision;
@@ -42,3 +40,11 @@ export const restoredRevisionCheck = defineCheck({
       : undefined;
   },
 });
+
+/** Returns the revision that the cluster was restored from, if the members show a restore and have many watches. */
+export function findRestoredRevision(members: HealthFacts['members']): bigint | undefined {
+  const ahead = members.flatMap(({ status: { value } }) => (value ? [value.header.revision - value.raftIndex] : []));
+  const revision = ahead.reduce((least, each) => (each < least ? each : least), ahead[0] ?? 0n);
+  const watchers = members.reduce((sum, { metrics }) => sum + (metrics.value?.watchers ?? 0), 0);
+  return revision > 0n && watchers >= minWatchersOfApiServer ? revision : undefined;
+}
