@@ -10,7 +10,7 @@ import type { Deletions, DeletionsOptions } from '../keyspace/deletedKeys';
 import { keyText } from '../keyspace/keyText';
 import type { PastValues, PastValuesOptions } from '../keyspace/pastValues';
 import type { RevisionClock } from '../keyspace/revisionClock';
-import type { HistoryWrite, ReadWrites, WriteSpan } from '../keyspace/writeHistory';
+import type { ReadWrites, TakeWrite, WriteSpan } from '../keyspace/writeHistory';
 import type { HistoryMark } from './historyMark';
 import { AccessControl } from './internal/accessControl';
 import type { CallSettings, Cluster } from './internal/cluster';
@@ -535,7 +535,7 @@ export class EtcdStore {
   }
 
   /** See `WriteHistory`. Reads at most 50,000 revisions. */
-  async readWrites(span: WriteSpan, take: (write: HistoryWrite) => void): Promise<ReadWrites> {
+  async readWrites(span: WriteSpan, take: TakeWrite): Promise<ReadWrites> {
     return (await import('./internal/historyReads')).liveWrites(this, span, take);
   }
 

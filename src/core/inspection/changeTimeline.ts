@@ -29,6 +29,8 @@ export interface TimelineOptions extends WriteSpan {
    * `readNamespaces`.
    */
   readonly focus?: Uint8Array | undefined;
+  /** True to search all namespaces for what the changes of a healthy `focus` have done. */
+  readonly readsAllNamespaces?: boolean | undefined;
   /**
    * The start of the span in milliseconds since 1970, if no revision is known for it. Without this and `since`, the
    * span begins an hour before its end, or where the history does if that is earlier.
@@ -299,6 +301,8 @@ export interface ChangeTimeline extends ReadWrites {
    * these.
    */
   readonly readNamespaces?: readonly string[] | 'all';
+  /** True if the object is healthy, but has had a change that can affect namespaces which were not read. */
+  readonly mayHaveAffectedOthers?: boolean;
   /** True if there are Kubernetes objects from before the span whose state was not read. */
   readonly omitsEarlierProblem: boolean;
 }

@@ -4,6 +4,7 @@ import { hasCode } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import { prefixRange } from '../base/keyRange';
 import type { KeyValue, RangeRequest } from '../base/keyValue';
+import { BatchedReader } from '../keyspace/batchedReader';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import type { FieldSelection } from '../kubernetes/fieldSelection';
 import type { JsonObject, JsonValue } from '../kubernetes/json';
@@ -11,8 +12,6 @@ import { matchesSelector } from '../kubernetes/labelSelectors';
 import type { Sample } from './internal/whatChanged/timelineFacts';
 import { objectIn, podLabelsOf } from './internal/whatChanged/writtenObject';
 
-/** A report can need thousands of objects, and each takes a round trip. */
-export const objectsAtOnce = 16;
 const maxListed = 500;
 /** An API server cuts `generateName` to this length (k8s.io/apiserver, storage/names). */
 const maxGeneratedName = 58;
@@ -25,11 +24,21 @@ export class ObjectReader {
   /** The newest revision that could not be read because of a compaction; 0n if there is none. */
   compacted = 0n;
   private readonly lists = new LRUCache<string, Promise<readonly (JsonObject | undefined)[]>>({ max: 20 });
+  private readonly reader: BatchedReader;
 
+  /** @param findKnown Returns the keys of a request if they are in memory. */
   constructor(
-    private readonly reader: KeyspaceReader,
-    private readonly signal: AbortSignal | undefined,
-  ) {}
+    reader: KeyspaceReader,
+    signal: AbortSignal | undefined,
+    private readonly findKnown?: (request: RangeRequest) => readonly KeyValue[] | undefined,
+  ) {
+    this.reader = new BatchedReader(reader, { signal });
+  }
+
+  /** Runs a task for many items, so that their reads share round trips. A report can need thousands of objects. */
+  map<Item, Result>(items: readonly Item[], task: (item: Item) => Promise<Result>): Promise<Result[]> {
+    return this.reader.map(items, task);
+  }
 
   /** Returns `null` if the key does not exist, and undefined if it cannot be read as an object. */
   async read({ key, revision }: Sample, fields?: FieldSelection): Promise<JsonObject | null | undefined> {
@@ -76,7 +85,7 @@ export class ObjectReader {
   private async values(request: RangeRequest): Promise<readonly KeyValue[] | undefined> {
     await yieldIfDue();
     try {
-      return (await this.reader.range(request, { signal: this.signal })).keyValues;
+      return this.findKnown?.(request) ?? (await this.reader.range(request)).keyValues;
     } catch (error) {
       const { revision = 0n } = request;
       if (hasCode(error, 'revision.compacted') && revision > this.compacted) {

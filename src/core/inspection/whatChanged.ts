@@ -6,8 +6,7 @@
 
 import { equalBytes } from '../base/bytes';
 import { groupBy } from '../base/collections';
-import { mapAtOnce } from '../base/concurrency';
-import { isInSpans } from '../keyspace/spans';
+import { isInSpans, unitedSpans } from '../keyspace/spans';
 import type { HistoryWrite, WriteHistory } from '../keyspace/writeHistory';
 import type { AuditEntriesById } from '../kubernetes/auditLog';
 import { findAuditUser, idOfAuditEntry } from '../kubernetes/auditLog';
@@ -31,10 +30,14 @@ import {
   readServices,
 } from './internal/whatChanged/focus';
 import type { FollowedProblem } from './internal/whatChanged/linkedNamespaces';
-import { canAffectOthers, findLinkedNamespaces } from './internal/whatChanged/linkedNamespaces';
+import { canAffectOthers, findLinkedNamespaces, noteDeletedNamespace } from './internal/whatChanged/linkedNamespaces';
 import { markUsers } from './internal/whatChanged/markUsers';
 import { canPrecede, estimateDelay, isLongBefore } from './internal/whatChanged/moment';
-import { findNamespacedDirectories, spansOfNamespaces } from './internal/whatChanged/namespaceScope';
+import {
+  findNamespacedDirectories,
+  spanOfNamespaceObjects,
+  spansOfNamespaces,
+} from './internal/whatChanged/namespaceScope';
 import { takeObject } from './internal/whatChanged/objectChanges';
 import { explainLeasedDeletions, takePlain } from './internal/whatChanged/plainChanges';
 import type { RankedChange } from './internal/whatChanged/ranking';
@@ -44,11 +47,12 @@ import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from '.
 import { settle } from './internal/whatChanged/symptoms';
 import type { ObjectProblem, Place, Subject } from './internal/whatChanged/timelineFacts';
 import { keyOf, maxName, placeOf, TimelineFacts } from './internal/whatChanged/timelineFacts';
+import { TimelineReads } from './internal/whatChanged/timelineReads';
 import { markTrafficRisks } from './internal/whatChanged/trafficRisk';
 import { addMissingBindings } from './internal/whatChanged/untracedChanges';
 import { addWarnings } from './internal/whatChanged/warningEvents';
 import { fieldsFor } from './internal/whatChanged/writtenObject';
-import { ObjectReader, objectsAtOnce } from './objectReader';
+import type { ObjectReader } from './objectReader';
 
 /** The number of problems that are explained, the worst first; and of problems and folded changes that are listed. */
 const maxExplained = 100;
@@ -64,11 +68,13 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
   const { focus, registries = [] } = options;
   const place = focus && placeOf(focus, source.etcdPrefixes);
   const namespace = place?.what === 'namespace' ? place.name : place?.namespace;
+  const reads = new TimelineReads(source, options.signal);
   // A node or a webhook can affect every namespace.
-  if (place && namespace !== undefined && registries.includes(place.registry) && !options.within) {
-    return explainFromNamespace(source, options, namespace);
+  if (!place || namespace === undefined || !registries.includes(place.registry) || options.within) {
+    return (await explain(source, reads, options)).timeline;
   }
-  return (await explain(source, options)).timeline;
+  const timeline = options.readsAllNamespaces ? undefined : await explainNearby(source, reads, options, namespace);
+  return timeline ?? { ...(await explain(source, reads, options)).timeline, readNamespaces: 'all' };
 }
 
 /** How often further namespaces are added, and how many of them are read without the others. */
@@ -76,34 +82,33 @@ const maxWidenings = 2;
 const maxNamespaces = 50;
 
 /**
- * Reads one namespace and `kube-system`. If an edge leads out of them, it reads again with more: all rules see one
- * span, in one order.
+ * Explains an object with its namespace and `kube-system`. If an edge leads out of them, it begins again with more, so
+ * that all rules see one span in one order. Returns undefined if the cause can be in any namespace.
  */
-async function explainFromNamespace(
+async function explainNearby(
   source: WriteHistory,
-  given: TimelineOptions,
+  reads: TimelineReads,
+  options: TimelineOptions,
   namespace: string,
-): Promise<ChangeTimeline> {
-  const { registries = [], signal } = given;
-  const found = await mapAtOnce(registries, objectsAtOnce, each => findNamespacedDirectories(source, each, { signal }));
+): Promise<ChangeTimeline | undefined> {
+  const { registries = [], signal } = options;
+  const found = await Promise.all(registries.map(each => findNamespacedDirectories(source, each, { signal })));
   const namespaces = new Set([namespace, 'kube-system']);
-  let options = given;
   for (let widenings = 0; widenings <= maxWidenings && namespaces.size <= maxNamespaces; widenings++) {
     const within = spansOfNamespaces(registries, found.flat(), [...namespaces]);
-    const { timeline, facts, followed, mayHaveAffectedOthers } = await explain(source, { ...options, within });
-    options = { ...given, until: timeline.until };
-    const linked = mayHaveAffectedOthers ? 'all' : await findLinkedNamespaces(facts, followed);
+    const { timeline, facts, followed, mayHaveAffectedOthers } = await explain(source, reads, { ...options, within });
+    const linked = await findLinkedNamespaces(facts, followed);
     if (linked === 'all') {
-      break;
+      return undefined;
     }
     if (linked.every(name => namespaces.has(name))) {
-      return { ...timeline, readNamespaces: [...namespaces] };
+      return { ...timeline, readNamespaces: [...namespaces], ...(mayHaveAffectedOthers && { mayHaveAffectedOthers }) };
     }
     for (const name of linked) {
       namespaces.add(name);
     }
   }
-  return { ...(await explain(source, options)).timeline, readNamespaces: 'all' };
+  return undefined;
 }
 
 interface Explained {
@@ -118,12 +123,18 @@ interface Explained {
   readonly mayHaveAffectedOthers: boolean;
 }
 
-async function explain(source: WriteHistory, options: TimelineOptions): Promise<Explained> {
+async function explain(source: WriteHistory, reads: TimelineReads, options: TimelineOptions): Promise<Explained> {
   const { registries = [], within } = options;
   const facts = new TimelineFacts(source, options);
   let writes = 0;
-  const read = await source.readWrites(options, write => {
-    if (options.includes?.(write.key) === false || (within && !isInSpans(write.key, within))) {
+  // The deletion of any namespace can show that more must be read.
+  const watched = within && unitedSpans([...within, ...registries.map(spanOfNamespaceObjects)]);
+  const read = await reads.readWrites({ ...options, within: watched }, write => {
+    if (within && !isInSpans(write.key, within)) {
+      noteDeletedNamespace(facts, write);
+      return;
+    }
+    if (options.includes?.(write.key) === false) {
       return;
     }
     writes++;
@@ -137,12 +148,12 @@ async function explain(source: WriteHistory, options: TimelineOptions): Promise<
   facts.until = read.until;
   findSilentLeases(facts);
   await explainLeasedDeletions(facts, options.findKeyEnds);
-  const objects = new ObjectReader(source, options.signal);
+  const { objects } = reads;
   const lacksHistory = options.since === undefined ? read.since > 1n : read.since > options.since;
   // What was already unhealthy when the span began has no write in it.
   const startsLate = lacksHistory || (read.since > 1n && read.since <= read.until);
   const isSearched = registries.length > 0 && !facts.isDifference && (startsLate || options.focus !== undefined);
-  const recordedSince = isSearched ? await addRecorded(facts, objects, registries) : undefined;
+  const recordedSince = isSearched ? await addRecorded(facts, reads, registries) : undefined;
   await settle(facts);
   const spanStart = recordedSince ?? facts.clock.first;
   const entries = await options.auditLog?.read(
@@ -243,7 +254,7 @@ async function explain(source: WriteHistory, options: TimelineOptions): Promise<
 /** Notes whether deleted objects exist again. A restore is in no audit log, and has the old times. */
 async function markExisting({ until }: TimelineFacts, objects: ObjectReader, all: readonly Pick<Change, 'cause'>[]) {
   const deletions = all.filter(({ cause }) => cause.action === 'deleted');
-  await mapAtOnce(deletions, objectsAtOnce, async ({ cause }) => {
+  await objects.map(deletions, async ({ cause }) => {
     const sample = { key: cause.key, revision: until };
     if (!cause.object) {
       cause.existsAgain = (await objects.keyValue(sample)) !== undefined;

@@ -33,11 +33,15 @@ export interface WriteSpan extends CallOptions {
   readonly prefix?: Uint8Array | undefined;
   /**
    * The keys that are needed: disjoint, and in key order. A source omits the writes of other keys if that saves work.
+   * A cluster needs a watch for each span, see `chooseWatchedSpans`.
    */
   readonly within?: readonly Span[] | undefined;
   /** Called with the part of the work that is done, from 0 to 1. */
   readonly progress?: ((share: number) => void) | undefined;
 }
+
+/** Receives a write. If it returns a promise, a cluster waits for that before the next write. */
+export type TakeWrite = (write: HistoryWrite) => unknown;
 
 export interface ReadWrites {
   /**
@@ -63,7 +67,7 @@ export interface WriteHistory extends KeyspaceReader {
    * Passes each write to `take`, the oldest first.
    * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
    */
-  readWrites(span: WriteSpan, take: (write: HistoryWrite) => void): Promise<ReadWrites>;
+  readWrites(span: WriteSpan, take: TakeWrite): Promise<ReadWrites>;
 }
 
 export function hasWriteHistory<Reader extends object>(reader: Reader): reader is Reader & WriteHistory {

@@ -4,6 +4,7 @@ import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { whatChanged } from '#core/inspection/whatChanged';
 import { keyText } from '#core/keyspace/keyText';
+import { runCommandLine } from '#test/support/commandLine';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 
 describe('a Pod that calls a Service in a different namespace', () => {
@@ -61,9 +62,13 @@ describe('a Pod that calls a Service in a different namespace', () => {
     await etcd?.stop();
   });
 
-  async function ask(path: string) {
+  async function ask(path: string, readsAllNamespaces = false) {
     const focus = bytesFromText(`/registry/${path}`);
-    const { lines, readNamespaces } = await whatChanged(store, { focus, registries: ['/registry'] });
+    const { lines, readNamespaces } = await whatChanged(store, {
+      focus,
+      registries: ['/registry'],
+      readsAllNamespaces,
+    });
     return {
       causes: lines.filter(({ role }) => role === 'likely').map(({ cause }) => keyText(cause.key)),
       readNamespaces,
@@ -85,8 +90,16 @@ describe('a Pod that calls a Service in a different namespace', () => {
     assert.match(causes.join(), /namespace-db/);
   });
 
-  it('is found from the changed Service', async () => {
-    assert.deepEqual(await ask('services/specs/port-db/db'), {
+  it('is not searched from the changed Service, but that is offered', async () => {
+    const { stdout } = await runCommandLine(['why', 'svc/db', '-n', 'port-db', `--endpoints=${etcd.endpoints}`]);
+    assert.match(stdout, /were read: port-db, kube-system\. A change of this object can affect other namespaces/);
+    assert.match(stdout, /To check all namespaces, add --effects\./);
+  });
+
+  it('is found from the changed Service on request', async () => {
+    const args = ['why', 'svc/db', '-n', 'port-db', '--effects', `--endpoints=${etcd.endpoints}`];
+    assert.match((await runCommandLine(args)).stdout, /Likely cause of: Pod port\/app/);
+    assert.deepEqual(await ask('services/specs/port-db/db', true), {
       causes: ['/registry/services/specs/port-db/db'],
       readNamespaces: 'all',
     });

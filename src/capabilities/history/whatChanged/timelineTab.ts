@@ -32,7 +32,10 @@ export function timelineReport(timeline: Timeline, medium?: Medium): ReportView<
     ...view,
     title: timeline.focus === undefined ? l10n.t('Why') : view.title,
     facts: [...view.facts, zoneText()],
-    verdictActions: offeredActions([timeline.logCopy, 'fetchLog', l10n.t('Fetch Write-Ahead Log…')]),
+    verdictActions: presentItems([
+      timeline.mayHaveAffectedOthers && checkAllNamespaces(),
+      ...offeredActions([timeline.logCopy, 'fetchLog', l10n.t('Fetch Write-Ahead Log…')]),
+    ]),
     sections: tasks.length > 0 ? [...view.sections, { title: l10n.t('More'), tasks }] : view.sections,
     actions: listActions(timeline),
   };
@@ -48,6 +51,10 @@ function listActions({ focus, files }: Timeline): readonly ReportAction<Timeline
     actions.push({ id: 'refine', label: l10n.t('Refresh'), isRefresh: true, [about]: {} });
   }
   return actions;
+}
+
+function checkAllNamespaces(): ReportAction<TimelineButton> {
+  return { id: 'refine', label: l10n.t('Check All Namespaces'), [about]: { effects: true } };
 }
 
 function showMoreLines(): ReportAction<TimelineButton> {

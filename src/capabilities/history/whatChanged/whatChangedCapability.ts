@@ -3,6 +3,7 @@ import { emptyBytes } from '#core/base/bytes';
 import { EtcdscopeError, hasCode } from '#core/base/errors';
 import type { ShapeType } from '#core/base/shape';
 import { isStoppedController } from '#core/inspection/alarmingChanges';
+import type { TimelineOptions } from '#core/inspection/changeTimeline';
 import { differenceHistory } from '#core/inspection/differenceHistory';
 import { whatChanged } from '#core/inspection/whatChanged';
 import { countKeys } from '#core/keyspace/countKeys';
@@ -75,12 +76,12 @@ async function lacksResource(source: Source, type: string, { signal }: RunContex
   return sourceGaps(source).length === 0 && (await resourceDirectories(source.reader, type, { signal })).length === 0;
 }
 
-/** @param focus See `TimelineOptions.focus`. */
+/** @param about The object that the question is about, if there is one. */
 export async function readTimeline(
   source: Source,
   { limit, all, ...given }: TimelineInput,
   context: RunContext,
-  focus?: Uint8Array,
+  about: Pick<TimelineOptions, 'focus' | 'readsAllNamespaces'> = {},
 ): Promise<Timeline> {
   const { signal, progress, conceal, openSource, auditLog } = context;
   const { from, prefix = '', ...asked } = await withFullResource(source, given, context);
@@ -99,7 +100,7 @@ export async function readTimeline(
     until: await resolveBound(source.reader, asked.until, signal),
     signal,
     progress,
-    focus,
+    ...about,
     auditLog,
     findKeyEnds: deletions => findKeyEnds([source], deletions, { signal }),
     sinceTime,

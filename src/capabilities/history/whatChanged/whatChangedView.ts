@@ -69,7 +69,7 @@ export interface Timeline extends ChangeTimeline, Waiting {
 
 /** `openChanged` opens a key at a revision of the source that was read. */
 export type TimelineButton =
-  | RefineButton<{ readonly limit: number; readonly all: boolean }>
+  | RefineButton<{ readonly limit: number; readonly all: boolean; readonly effects: boolean }>
   | PlainButton<'filter' | 'chooseSpan' | 'openAuditLog' | 'fetchLog' | 'showAllLines'>
   | ButtonAbout<'showWrites' | 'rebuildBefore', TimelineLine>
   | ButtonAbout<'openChanged', { readonly key: Uint8Array; readonly revision: bigint }>
@@ -187,7 +187,8 @@ export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
     timeline.omittedLines > 0 && timeline.lines.length < maxLines
       ? ` ${l10n.t('To list more, add {0}.', `--limit ${Math.min(maxLines, timeline.lines.length + timeline.omittedLines)}`)}`
       : '';
-  const verdict = { ...view.verdict, detail: `${view.verdict.detail}${more}` };
+  const effects = timeline.mayHaveAffectedOthers ? ` ${l10n.t('To check all namespaces, add {0}.', '--effects')}` : '';
+  const verdict = { ...view.verdict, detail: `${view.verdict.detail}${effects}${more}` };
   return { ...view, verdict, sections: view.sections.toSpliced(1, 0, ...offers) };
 }
 
@@ -374,7 +375,7 @@ function extentTexts(timeline: Timeline): readonly string[] {
   ]);
 }
 
-function describeReadNamespaces({ readNamespaces, problems }: Timeline): readonly string[] {
+function describeReadNamespaces({ readNamespaces, problems, mayHaveAffectedOthers }: Timeline): readonly string[] {
   if (readNamespaces === undefined) {
     return [];
   }
@@ -382,11 +383,15 @@ function describeReadNamespaces({ readNamespaces, problems }: Timeline): readonl
     return [l10n.t('All namespaces were read.')];
   }
   const names = firstNames(readNamespaces, maxNamedNamespaces, nameText);
+  const read = l10n.t('Namespaces that were read: {0}.', names);
+  if (mayHaveAffectedOthers) {
+    return [read, l10n.t('A change of this object can affect other namespaces, and these were not checked.')];
+  }
   const skipped =
     problems.length > 0
       ? l10n.t('The others were skipped: the History of the cluster (etcdscope changes) reads them.')
       : l10n.t('Effects on the others were not checked: the History of the cluster (etcdscope changes) reads them.');
-  return [l10n.t('Namespaces that were read: {0}.', names), skipped];
+  return [read, skipped];
 }
 
 function describeWriteCount({ earlier, writes, recordedSince }: Timeline): string {

@@ -34,6 +34,9 @@ const input = inputOf({
   until: field.text(until?.description ?? ''),
   all: field.flag(all?.description ?? ''),
   limit: field.count(limit?.description ?? ''),
+  effects: field.flag(
+    l10n.t('Reads all namespaces, to find out whether changes of a healthy object have affected others.'),
+  ),
 });
 
 export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Timeline, TimelineButton> = {
@@ -46,7 +49,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
   usesAuditLog: true,
   skipsDigest: true,
   input,
-  run: async (source, { key, since, until, all, limit }, context) => {
+  run: async (source, { key, since, until, all, limit, effects }, context) => {
     await knownRegistries(source.reader);
     const focus = keyFromInput(key);
     const object = objectOfKey(focus, source.etcdPrefixes);
@@ -61,7 +64,10 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     const namespace = object.what === 'namespace' ? object.name : undefined;
     const decoded = decodeValue(focus, stored.value);
     const state = wholeObject(decoded);
-    const timeline = await readTimeline(source, { since, until, all, limit, namespace }, context, focus);
+    const timeline = await readTimeline(source, { since, until, all, limit, namespace }, context, {
+      focus,
+      readsAllNamespaces: effects,
+    });
     const kind = kindOfKey(object, textAt(state, 'kind'));
     const objects = new ObjectReader(source.reader, context.signal);
     const registry = registryOfKey(focus, source.etcdPrefixes) ?? '';

@@ -36,12 +36,15 @@ const maxBusyAnswers = 240;
 /** A gRPC proxy looks busy whenever it has nothing to send. */
 const maxBusyAnswersOfProxy = 4;
 
-/** Passes each event up to a revision to `take`. Returns false if the server could not confirm that these are all. */
+/**
+ * Passes each event up to a revision to `take`, and waits if that returns a promise. Returns false if the server could
+ * not confirm that these are all.
+ */
 export async function readEvents(
   source: PastSource,
   range: PastRange,
   revision: bigint,
-  take: (event: WatchEvent) => void,
+  take: (event: WatchEvent) => unknown,
   signal?: AbortSignal,
 ): Promise<boolean> {
   if (!(await source.isBehindGrpcProxy({ signal }))) {
@@ -50,9 +53,8 @@ export async function readEvents(
   // Each revision has an event, so a watch of all keys shows its own end. Keys outside a namespace remain hidden.
   const everything = { ...prefixRange(emptyBytes), startRevision: range.startRevision, previous: range.previous };
   const takeOfRange = (event: WatchEvent) => {
-    if (isInRange(event.key, range) && (event.type === 'delete' || !range.onlyDeletions)) {
-      take(event);
-    }
+    const isWanted = isInRange(event.key, range) && (event.type === 'delete' || !range.onlyDeletions);
+    return isWanted ? take(event) : undefined;
   };
   const reading = { revision, signal, maxBusyAnswers: maxBusyAnswersOfProxy };
   return readWatch(source, everything, { ...reading, take: takeOfRange }).catch(error => {
@@ -65,7 +67,7 @@ interface WatchReading {
   readonly revision: bigint;
   readonly signal: AbortSignal | undefined;
   readonly maxBusyAnswers: number;
-  take(event: WatchEvent): void;
+  take(event: WatchEvent): unknown;
 }
 
 async function readWatch(
@@ -88,7 +90,10 @@ async function readWatch(
         if (update.type !== 'put' && update.type !== 'delete') {
           continue;
         }
-        take(update);
+        const taking = take(update);
+        if (taking instanceof Promise) {
+          await taking;
+        }
         if (++taken % eventsOfTurn === 0) {
           await yieldIfDue();
         }

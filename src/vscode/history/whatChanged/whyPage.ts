@@ -48,7 +48,7 @@ import { revertAt } from '../writeActions';
 import { askFilter, askSpan } from './whatChangedQuestions';
 
 interface ShownTimeline {
-  readonly input: TimelineInput;
+  readonly input: TimelineInput & { readonly effects?: boolean | undefined };
   /** The object that was asked about, as `whyCapability` takes it. */
   readonly object?: string | undefined;
   /** The connection that was read: that of the tab, or a write-ahead log of its cluster. */
@@ -250,7 +250,12 @@ async function read(
     const ofTab = { ...host, findAuditLog: () => findAuditLog(id, host.signal) };
     return object === undefined
       ? runCapability(whatChangedCapability, source, input, ofTab)
-      : runCapability(whyCapability, source, { key: object, limit: input.limit, all: input.all }, ofTab);
+      : runCapability(
+          whyCapability,
+          source,
+          { key: object, limit: input.limit, all: input.all, effects: input.effects },
+          ofTab,
+        );
   });
   const timeline = answer.result;
   const [from = Date.now() - halfDay, to = Date.now()] = [input.since, input.until].map(text => parseTime(text ?? ''));

@@ -9,6 +9,7 @@ import { compareBytes } from '../../../base/bytes';
 import { presentItems } from '../../../base/collections';
 import { throwIfUnexpected } from '../../../base/errors';
 import { isInRange } from '../../../base/keyRange';
+import { minCostlyRevisions } from '../../../keyspace/replayLimits';
 import { cutSpan, isInSpans, type Span } from '../../../keyspace/spans';
 import type { WatchEvent, WatchOptions, WatchUpdate } from '../../watchKeys';
 
@@ -42,10 +43,14 @@ export async function* splitReplay(
   const { key, rangeEnd, startRevision, previous, within } = options;
   const recent = { key, rangeEnd, signal: options.signal, startRevision: newest - BigInt(revisionsOfPass) + 1n };
   const revisions = Number(newest - startRevision);
-  const isShort = within !== undefined && revisions < minSplitRevisions;
-  const boundaries = isShort ? [] : chooseBoundaries(await sampleKeys(watch, recent, newest, within), revisions);
+  // The spans already share the passes, and the sample would read the keys between them.
+  const isShort = within !== undefined && within.length > 1 && revisions < minCostlyRevisions;
+  const boundaries =
+    isShort || revisions < minSplitRevisions
+      ? []
+      : chooseBoundaries(await sampleKeys(watch, recent, newest, within), revisions);
   const spans = (within ?? [{ key, rangeEnd }]).flatMap(span => cutSpan(span, boundaries));
-  if (spans.length === 1) {
+  if (spans.length === 1 && !within) {
     yield* watch(options);
     return;
   }

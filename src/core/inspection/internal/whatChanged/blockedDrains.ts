@@ -23,13 +23,13 @@ export async function addBlockedDrains(facts: TimelineFacts, objects: ObjectRead
   const identify = (budget: JsonObject) => idOf(registry, nameObject(budget));
   const isSuspect = (budget: JsonObject) =>
     allowsNoEviction(budget) || facts.changes.some(({ id }) => id === identify(budget));
-  for (const budget of budgets.filter(isSuspect).slice(0, maxBudgets)) {
+  const suspects = await objects.map(budgets.filter(isSuspect).slice(0, maxBudgets), async budget => {
     const { namespace } = nameObject(budget);
-    const { pods } = await objects.pods(
-      { registry, namespace, name: '' },
-      [objectAt(budget, 'spec', 'selector')],
-      facts.until,
-    );
+    const selectors = [objectAt(budget, 'spec', 'selector')];
+    const { pods } = await objects.pods({ registry, namespace, name: '' }, selectors, facts.until);
+    return { budget, namespace, pods };
+  });
+  for (const { budget, namespace, pods } of suspects) {
     const findCordon = (pod: JsonObject) => cordons.get(textAt(pod, 'spec', 'nodeName'));
     const ofNamespace = budgets.filter(each => nameObject(each).namespace === namespace);
     const kept = pods.filter(pod => findCordon(pod) && isKept(pod, ofNamespace));

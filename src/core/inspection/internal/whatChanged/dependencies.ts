@@ -1,12 +1,11 @@
 /** Reads the objects around each problem, from which `ObjectGraph` is built. */
 
-import { mapAtOnce } from '../../../base/concurrency';
 import { fieldAt, type JsonObject, type JsonValue, objectAt, objectsAt, textAt } from '../../../kubernetes/json';
 import { matchesSelector } from '../../../kubernetes/labelSelectors';
 import { isReferenceRequired, type Reference, referencesOf } from '../../../kubernetes/references';
 import { shownMessage } from '../../../kubernetes/shownValue';
 import type { TimelineObject } from '../../changeTimeline';
-import { type ObjectReader, objectsAtOnce } from '../../objectReader';
+import type { ObjectReader } from '../../objectReader';
 import { findPodSpec, includesAccount, listAliases, readTraits, subjectsOf, type Traits } from './objectTraits';
 import { hasEndpoints } from './signs';
 import { idOf, keyOf, nameObject, type ObjectProblem, placeOf, type TimelineFacts } from './timelineFacts';
@@ -67,7 +66,7 @@ export async function readDependencies(
   objects: ObjectReader,
   problems: readonly ObjectProblem[],
 ): Promise<Dependent[]> {
-  const results = await mapAtOnce(problems, objectsAtOnce, async problem => {
+  const results = await objects.map(problems, async problem => {
     const additions: Addition[] = [];
     return { dependent: await readDependent(facts, objects, problem, additions), additions };
   });
@@ -186,21 +185,22 @@ async function readUsed(
   reading: Reading,
   first: { key: Uint8Array; state: JsonObject },
 ): Promise<readonly JsonObject[]> {
-  const { facts, objects, problem, words, additions } = reading;
+  const { facts, objects, problem, additions } = reading;
   const found = new Map<string, JsonObject | null | undefined>();
   const visits = [first];
   // The loop also visits the claims that it adds.
   for (const visit of visits) {
-    for (const reference of listReferences(reading, visit.state, visit.key)) {
-      const { id, kind, name, key, use, path, isGuess } = reference;
-      // Only the object that was asked about has no count. Its running Pods do not miss anything, but the next one
-      // will.
-      const isNeeded = problem.count === 0 && needs(visit.state, reference);
-      const isMissed = words.has(name) || isNeeded;
-      if (found.has(id) || path[0] === 'metadata' || use === 'node' || !(readKinds.has(kind) || isMissed)) {
+    const wanted = listUsed(reading, visit).filter(({ reference }) => !found.has(reference.id));
+    const states = await Promise.all(
+      wanted.map(({ reference: { key } }) => objects.read({ key, revision: problem.sample.revision })),
+    );
+    for (const [index, { reference, isNeeded, isMissed }] of wanted.entries()) {
+      const { id, kind, key, use, isGuess } = reference;
+      // An object can name the same one in several fields.
+      if (found.has(id)) {
         continue;
       }
-      const state = await objects.read({ key, revision: problem.sample.revision });
+      const state = states[index];
       found.set(id, state);
       if (state === null && !isGuess && isMissed) {
         additions.push(() => addMissing(reading, reference, isNeeded ? problem.object : undefined));
@@ -218,6 +218,18 @@ async function readUsed(
     }
   }
   return [...found.values()].flatMap(state => (state ? [state] : []));
+}
+
+/** Returns the references of an object that are worth reading. */
+function listUsed(reading: Reading, { key, state }: { key: Uint8Array; state: JsonObject }) {
+  return listReferences(reading, state, key).flatMap(reference => {
+    const { kind, name, use, path } = reference;
+    // Only the object that was asked about has no count. Its running Pods do not miss anything, but the next one will.
+    const isNeeded = reading.problem.count === 0 && needs(state, reference);
+    const isMissed = reading.words.has(name) || isNeeded;
+    const isUsed = path[0] !== 'metadata' && use !== 'node' && (readKinds.has(kind) || isMissed);
+    return isUsed ? [{ reference, isNeeded, isMissed }] : [];
+  });
 }
 
 function addMissing(

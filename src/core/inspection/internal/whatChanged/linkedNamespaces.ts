@@ -2,6 +2,7 @@
 
 import { bytesFromText } from '../../../base/bytes';
 import { walkValues } from '../../../keyspace/walkValues';
+import type { HistoryWrite } from '../../../keyspace/writeHistory';
 import { isKnownKind } from '../../../kubernetes/objectKinds';
 import { systemWriter } from '../../alarmingChanges';
 import type { EdgeType } from '../../changeTimeline';
@@ -61,10 +62,9 @@ export async function findLinkedNamespaces(
       linked.add(name);
     }
   });
-  // Most of the remaining words are parts of other names, so the history is only searched for them if a cause is
-  // lacking.
+  // Most of the remaining words are parts of other names, so deleted namespaces only count if a cause is lacking.
   if (named.size > 0 && followed.some(({ suspects: [best] }) => !best || !isStrong(best))) {
-    for (const name of await findDeletedNamespaces(facts, registry, named)) {
+    for (const name of listDeletedNamespaces(facts, registry).filter(each => named.has(each))) {
       linked.add(name);
     }
   }
@@ -120,22 +120,19 @@ function isStrong({ evidence }: Pick<Suspect, 'evidence'>): boolean {
   return evidence === 'named' || evidence === 'fitting';
 }
 
-/** Returns those of some names whose deletion is in the history or in the audit log. */
-async function findDeletedNamespaces(
-  { source, options, changes, since, until }: TimelineFacts,
-  registry: string,
-  names: ReadonlySet<string>,
-): Promise<ReadonlySet<string>> {
+/** Takes a write from outside the namespaces that are read. */
+export function noteDeletedNamespace({ source, deletedNamespaces }: TimelineFacts, write: HistoryWrite): void {
+  const place = write.action === 'deleted' ? placeOf(write.key, source.etcdPrefixes) : undefined;
+  if (place?.what === 'namespace') {
+    deletedNamespaces.set(write.id, place);
+  }
+}
+
+/** Returns the namespaces whose deletion is in the history or in the audit log. */
+function listDeletedNamespaces({ changes, deletedNamespaces }: TimelineFacts, registry: string): readonly string[] {
   const audited = changes.flatMap(({ cause: { object } }) => (object?.kind === 'Namespace' ? [object.name] : []));
-  const found = new Set(audited.filter(name => names.has(name)));
-  const prefix = bytesFromText(`${registry}/namespaces/`);
-  await source.readWrites({ since, until, prefix, signal: options.signal }, ({ key, action }) => {
-    const place = action === 'deleted' ? placeOf(key, source.etcdPrefixes) : undefined;
-    if (place?.what === 'namespace' && names.has(place.name)) {
-      found.add(place.name);
-    }
-  });
-  return found;
+  const deleted = [...deletedNamespaces.values()].filter(place => place.registry === registry);
+  return [...audited, ...deleted.map(({ name }) => name)];
 }
 
 function listEdges(problem: Dependent): ReadonlySet<EdgeType> {

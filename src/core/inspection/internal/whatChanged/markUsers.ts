@@ -23,7 +23,7 @@ export async function markUsers({ changes, until, source }: TimelineFacts, objec
       !/system$|^openshift/.test(object?.namespace ?? ''),
   );
   const byNamespace = groupBy(settings, ({ id, cause }) => `${id.split(' ')[0]}/*/${cause.object?.namespace}/`);
-  for (const [prefix, own] of [...byNamespace].slice(-maxNamespaces)) {
+  await objects.map([...byNamespace].slice(-maxNamespaces), async ([prefix, own]) => {
     const resources = ['deployments', 'statefulsets', 'daemonsets', 'cronjobs', 'ingress', 'serviceaccounts'];
     const all = (
       await Promise.all(resources.map(resource => objects.list(prefix.replace('*', resource), until)))
@@ -40,7 +40,7 @@ export async function markUsers({ changes, until, source }: TimelineFacts, objec
         users.set(idOf(registry, { kind, namespace, name }), user);
       }
     }
-    for (const change of own) {
+    await objects.map(own, async change => {
       const { key, action, object } = change.cause;
       // Every namespace has a service account, so an empty list means that nothing could be read.
       change.isUnused = settingKinds.has(object?.kind ?? '') && all.length > 0 && !words.has(object?.name ?? '');
@@ -49,6 +49,6 @@ export async function markUsers({ changes, until, source }: TimelineFacts, objec
         // However briefly it has existed, the next Pod needs it.
         change.isUndone = false;
       }
-    }
-  }
+    });
+  });
 }

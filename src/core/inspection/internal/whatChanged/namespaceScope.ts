@@ -1,12 +1,12 @@
 /** The part of a cluster that a question about one object reads: some namespaces, and all that is cluster-wide. */
 
-import { bytesFromText, compareBytes, textFromBytes } from '../../../base/bytes';
+import { bytesFromText, textFromBytes } from '../../../base/bytes';
 import { prefixRange } from '../../../base/keyRange';
 import type { CallOptions } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { readRangesInBatches } from '../../../keyspace/limitedReader';
 import type { Span } from '../../../keyspace/spans';
-import { clipSpansToRange, unitedSpans } from '../../../keyspace/spans';
+import { subtractSpans, unitedSpans } from '../../../keyspace/spans';
 import { describeRegistryKey, knownResources } from '../../../kubernetes/registryPath';
 
 /** The objects of further definitions are read in all namespaces. */
@@ -59,6 +59,10 @@ export async function findNamespacedDirectories(
   return [...new Set([...builtIn, ...namespaced])].map(path => ({ registry, path }));
 }
 
+export function spanOfNamespaceObjects(registry: string): Span {
+  return prefixRange(bytesFromText(`${registry}/namespaces/`));
+}
+
 /** Returns all keys of the registries except those of other namespaces: disjoint, and in key order. */
 export function spansOfNamespaces(
   registries: readonly string[],
@@ -68,9 +72,9 @@ export function spansOfNamespaces(
   const spanOf = (prefix: string) => prefixRange(bytesFromText(`${prefix}/`));
   const skipped = unitedSpans([
     ...directories.map(({ registry, path }) => spanOf(`${registry}/${path}`)),
-    ...registries.map(registry => spanOf(`${registry}/namespaces`)),
+    ...registries.map(spanOfNamespaceObjects),
   ]);
-  const clusterWide = unitedSpans(registries.map(spanOf)).flatMap(whole => listGaps(whole, skipped));
+  const clusterWide = subtractSpans(unitedSpans(registries.map(spanOf)), skipped);
   const ofNamespaces = directories.flatMap(({ registry, path }) => {
     const names = [...namespaces, ...[alwaysRead.get(path) ?? []].flat()];
     return names.map(name => spanOf(`${registry}/${path}/${name}`));
@@ -79,13 +83,4 @@ export function spansOfNamespaces(
     namespaces.map(name => bytesFromText(`${registry}/namespaces/${name}`)),
   );
   return unitedSpans([...clusterWide, ...ofNamespaces, ...ownKeys.map(key => ({ key }))]);
-}
-
-/** Returns the parts of a span between ascending parts of it. */
-function listGaps(whole: Span, parts: readonly Span[]): readonly Span[] {
-  const inside = clipSpansToRange(parts, whole);
-  const starts = [whole.key, ...inside.map(({ rangeEnd }) => rangeEnd)];
-  return starts
-    .map((key, index) => ({ key, rangeEnd: inside[index]?.key ?? whole.rangeEnd }))
-    .filter(({ key, rangeEnd }) => compareBytes(key, rangeEnd) < 0);
 }

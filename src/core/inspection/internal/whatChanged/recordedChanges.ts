@@ -5,10 +5,8 @@
 
 import { bytesFromText, equalBytes, latin1FromBytes } from '../../../base/bytes';
 import { groupBy, presentItems } from '../../../base/collections';
-import { mapAtOnce } from '../../../base/concurrency';
 import type { KeyValue } from '../../../base/keyValue';
 import { disjointSpans } from '../../../keyspace/spans';
-import { walkSpans } from '../../../keyspace/walkValues';
 import type { HistoryWrite } from '../../../keyspace/writeHistory';
 import { type AuditEntry, keyPathOfAuditEntry } from '../../../kubernetes/auditLog';
 import type { FieldChange } from '../../../kubernetes/fieldChange';
@@ -17,7 +15,7 @@ import { fieldAt, isJsonObject, type JsonObject, numberAt, objectAt, textAt, tim
 import { shownPathText } from '../../../kubernetes/shownValue';
 import { type ManagedFieldsEntry, managedFieldsEntries, timeOf } from '../../../kubernetes/writeOrigin';
 import { systemWriter } from '../../alarmingChanges';
-import { type ObjectReader, objectsAtOnce } from '../../objectReader';
+import type { ObjectReader } from '../../objectReader';
 import { type Change, maxTemporary } from './change';
 import { areWithin, measureDelay } from './moment';
 import { readTraits, type Traits } from './objectTraits';
@@ -40,6 +38,7 @@ import {
   type Subject,
   type TimelineFacts,
 } from './timelineFacts';
+import type { TimelineReads } from './timelineReads';
 import { conditionOf, fieldsFor, hasFailed, isAddress, jsonOf, objectIn, readinessOf } from './writtenObject';
 
 /** An object that somebody may have written in the span. */
@@ -61,10 +60,11 @@ const tolerance = 2000;
  */
 export async function addRecorded(
   facts: TimelineFacts,
-  objects: ObjectReader,
+  reads: TimelineReads,
   registries: readonly string[],
 ): Promise<number | undefined> {
-  const { since, sinceTime, signal } = facts.options;
+  const { objects } = reads;
+  const { since, sinceTime, within } = facts.options;
   let candidates: Candidate[] = [];
   const scalings = new Map<string, Scaling[]>();
   const pending: (() => void)[] = [];
@@ -73,21 +73,18 @@ export async function addRecorded(
   let floor = 0;
   let hasObjects = false;
   const newest = () => candidates.sort((a, b) => b.time - a.time).slice(0, maxCandidates);
-  const spans = facts.options.within ?? disjointSpans(registries.map(each => bytesFromText(`${each}/`)));
-  const reading = { revision: facts.until, allowsMissingValues: true, signal };
-  for await (const { keyValues } of walkSpans(facts.source, spans, reading)) {
-    for (const keyValue of keyValues) {
-      const place = placeOf(keyValue.key, facts.source.etcdPrefixes);
-      hasObjects ||= place !== undefined;
-      const time = place && takeState(facts, place, keyValue, { scalings, pending, pods });
-      if (place && time !== undefined && keyValue.modRevision <= (since ?? 0n)) {
-        floor = Math.max(floor, time);
-      } else if (place && time !== undefined) {
-        candidates.push({ key: new Uint8Array(keyValue.key), revision: facts.until, place, time });
-      }
+  const spans = within ?? disjointSpans(registries.map(each => bytesFromText(`${each}/`)));
+  await reads.readStates(spans, facts.until, keyValue => {
+    const place = placeOf(keyValue.key, facts.source.etcdPrefixes);
+    hasObjects ||= place !== undefined;
+    const time = place && takeState(facts, place, keyValue, { scalings, pending, pods });
+    if (place && time !== undefined && keyValue.modRevision <= (since ?? 0n)) {
+      floor = Math.max(floor, time);
+    } else if (place && time !== undefined) {
+      candidates.push({ key: new Uint8Array(keyValue.key), revision: facts.until, place, time });
+      candidates = candidates.length > 4 * maxCandidates ? newest() : candidates;
     }
-    candidates = candidates.length > 4 * maxCandidates ? newest() : candidates;
-  }
+  });
   // Only now, the Leases have shown how long each object has been pending.
   for (const observe of pending) {
     observe();
@@ -111,7 +108,7 @@ export async function addRecorded(
   }));
   const recent = candidates.filter(({ time }) => time >= from).length;
   facts.pruned += Math.max(0, recent - maxCandidates);
-  const found = await mapAtOnce(newest().slice(0, recent), objectsAtOnce, async candidate => {
+  const found = await objects.map(newest().slice(0, recent), async candidate => {
     const object = await objects.read(candidate, fieldsFor.managers);
     const openings = object ? await readOpenings(facts, objects, candidate, object, scaledAt(candidate)) : [];
     return openings.map(opening => [candidate, opening] as const);

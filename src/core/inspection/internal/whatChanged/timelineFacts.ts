@@ -172,6 +172,8 @@ export class TimelineFacts {
   readonly clock: TimelineClock;
   readonly routine: Record<RoutineKind, number> = { leases: 0, events: 0, status: 0, bookkeeping: 0, unread: 0 };
   readonly subjects = createCache<Subject>(32 * mebibyte);
+  /** Those outside of `options.within`, by their keys. */
+  readonly deletedNamespaces = createCache<Place>(mebibyte);
   /**
    * `marks` has the objects that a change has affected, and `touched` those whose dependents it has. Both are keyed by
    * {@link idOf}.

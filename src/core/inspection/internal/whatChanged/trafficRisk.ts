@@ -1,10 +1,9 @@
 /** Finds what can make requests fail while every Pod is ready. etcd has no sign of that problem. */
 
-import { mapAtOnce } from '../../../base/concurrency';
 import { type JsonValue, listAt, numberAt, objectAt } from '../../../kubernetes/json';
 import { registryOfKey } from '../../../kubernetes/registryPath';
 import type { TimelineCause } from '../../changeTimeline';
-import { type ObjectReader, objectsAtOnce } from '../../objectReader';
+import type { ObjectReader } from '../../objectReader';
 import { type Change, inOrder } from './change';
 import type { TimelineFacts } from './timelineFacts';
 import { serviceSelectors } from './writtenObject';
@@ -26,7 +25,7 @@ export async function markTrafficRisks(facts: TimelineFacts, objects: ObjectRead
       .sort(inOrder)
       .map(change => [change.id, change]),
   );
-  await mapAtOnce([...last.values()].sort(inOrder).slice(-maxChecked), objectsAtOnce, async ({ cause }) => {
+  await objects.map([...last.values()].sort(inOrder).slice(-maxChecked), async ({ cause }) => {
     cause.trafficRisk = await findTrafficRisk(facts, objects, cause);
   });
 }

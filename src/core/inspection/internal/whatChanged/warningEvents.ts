@@ -1,9 +1,8 @@
 import { equalBytes } from '../../../base/bytes';
 import { groupBy } from '../../../base/collections';
-import { mapAtOnce } from '../../../base/concurrency';
 import { listAt, textAt } from '../../../kubernetes/json';
 import type { Symptom, TimelineObject } from '../../changeTimeline';
-import { type ObjectReader, objectsAtOnce } from '../../objectReader';
+import type { ObjectReader } from '../../objectReader';
 import { canPrecede, hasPause, isLongBefore, type Moment, measureDelay } from './moment';
 import { signsOf } from './signs';
 import { addMessage } from './symptoms';
@@ -92,7 +91,7 @@ async function resolveWarnings(facts: TimelineFacts, objects: ObjectReader): Pro
     return { warning, rank: ranks.set(id, (ranks.get(id) ?? 0) + 1).get(id) ?? 0 };
   });
   const chosen = ranked.sort((a, b) => a.rank - b.rank).slice(0, maxResolved);
-  const resolved = await mapAtOnce(chosen, objectsAtOnce, async ({ warning }) => {
+  const resolved = await objects.map(chosen, async ({ warning }) => {
     const key = keyOf(warning.registry, warning.about);
     return { warning, key, object: key && (await rootAt(facts, objects, key, warning.revision, warning.about)) };
   });
