@@ -4,11 +4,17 @@
  */
 import type { AnyCapability } from './capability';
 
+const access = () => import('./access');
+const backups = () => import('./backups');
 const browse = () => import('./browse');
 const diagnosis = () => import('./diagnosis');
+const encryption = () => import('./encryption');
+const exporting = () => import('./export');
 const health = () => import('./health');
 const history = () => import('./history');
-const heavy = () => import('./heavySubjects');
+const keys = () => import('./keys');
+const maintenance = () => import('./maintenance');
+const recovery = () => import('./recovery');
 const search = () => import('./search');
 const watch = () => import('./watch');
 
@@ -31,57 +37,57 @@ const list = {
   get: entry(browse, 'getCapability', 'etcd_read'),
   list: entry(browse, 'listCapability', 'etcd_read'),
   // Not for agents: the value of a lock can be the token that releases it.
-  locks: entry(heavy, 'locksCapability'),
+  locks: entry(keys, 'locksCapability'),
   search: entry(search, 'searchCapability', 'etcd_find'),
   changes: entry(history, 'whatChangedCapability', 'etcd_changes'),
   why: entry(history, 'whyCapability', 'etcd_changes'),
   history: entry(history, 'historyCapability', 'etcd_changes'),
   blame: entry(history, 'blameCapability', 'etcd_changes'),
-  deleted: entry(heavy, 'deletedCapability', 'etcd_find'),
-  wal: entry(heavy, 'logActivityCapability', 'etcd_changes'),
-  diff: entry(heavy, 'diffCapability', 'etcd_changes'),
+  deleted: entry(recovery, 'deletedCapability', 'etcd_find'),
+  wal: entry(recovery, 'logActivityCapability', 'etcd_changes'),
+  diff: entry(recovery, 'diffCapability', 'etcd_changes'),
   watch: entry(watch, 'watchCapability', 'etcd_changes'),
-  space: entry(heavy, 'spaceCapability', 'etcd_check'),
-  leftovers: entry(heavy, 'leftoversCapability', 'etcd_check'),
-  audit: entry(heavy, 'auditCapability', 'etcd_check'),
-  'upgrade-check kubernetes': entry(heavy, 'kubernetesUpgradeCapability', 'etcd_check'),
-  'upgrade-check etcd': entry(heavy, 'etcdUpgradeCapability', 'etcd_check'),
-  export: entry(heavy, 'exportCapability'),
-  manifests: entry(heavy, 'manifestsCapability'),
-  'snapshot save': entry(heavy, 'saveSnapshotCapability'),
-  'snapshot status': entry(heavy, 'snapshotStatusCapability', 'etcd_check'),
+  space: entry(maintenance, 'spaceCapability', 'etcd_check'),
+  leftovers: entry(maintenance, 'leftoversCapability', 'etcd_check'),
+  audit: entry(encryption, 'auditCapability', 'etcd_check'),
+  'upgrade-check kubernetes': entry(maintenance, 'kubernetesUpgradeCapability', 'etcd_check'),
+  'upgrade-check etcd': entry(maintenance, 'etcdUpgradeCapability', 'etcd_check'),
+  export: entry(exporting, 'exportCapability'),
+  manifests: entry(exporting, 'manifestsCapability'),
+  'snapshot save': entry(backups, 'saveSnapshotCapability'),
+  'snapshot status': entry(backups, 'snapshotStatusCapability', 'etcd_check'),
   // Not for agents: it reads the keys of the CA, and starts programs.
-  'snapshot check': entry(heavy, 'checkBackupsCapability'),
-  'snapshot rebuild': entry(heavy, 'rebuildCapability'),
-  'snapshot restore-plan': entry(heavy, 'restoreGuideCapability', 'etcd_check'),
-  'snapshot schedule': entry(heavy, 'backupScheduleCapability'),
+  'snapshot check': entry(backups, 'checkBackupsCapability'),
+  'snapshot rebuild': entry(backups, 'rebuildCapability'),
+  'snapshot restore-plan': entry(backups, 'restoreGuideCapability', 'etcd_check'),
+  'snapshot schedule': entry(backups, 'backupScheduleCapability'),
   // Not for agents: the answer "already has this value" would confirm a guessed secret.
-  put: entry(heavy, 'putCapability'),
-  delete: entry(heavy, 'deleteCapability', 'etcd_prepare_change'),
-  import: entry(heavy, 'importCapability'),
-  restore: entry(heavy, 'restoreCapability', 'etcd_prepare_change'),
-  'free-space': entry(heavy, 'freeSpaceCapability', 'etcd_prepare_change'),
-  compact: entry(heavy, 'compactCapability', 'etcd_prepare_change'),
-  defragment: entry(heavy, 'defragmentCapability', 'etcd_prepare_change'),
-  disarm: entry(heavy, 'disarmCapability', 'etcd_prepare_change'),
-  'move-leader': entry(heavy, 'moveLeaderCapability', 'etcd_prepare_change'),
-  'member add': entry(heavy, 'addMemberCapability', 'etcd_prepare_change'),
-  'member update': entry(heavy, 'updateMemberCapability', 'etcd_prepare_change'),
-  'member remove': entry(heavy, 'removeMemberCapability', 'etcd_prepare_change'),
-  'member promote': entry(heavy, 'promoteMemberCapability', 'etcd_prepare_change'),
-  'lease list': entry(heavy, 'leasesCapability'),
-  'lease renew': entry(heavy, 'renewLeaseCapability'),
-  'lease revoke': entry(heavy, 'revokeLeaseCapability'),
-  'access show': entry(heavy, 'accessCapability'),
-  'access grant': entry(heavy, 'grantCapability'),
-  'access revoke': entry(heavy, 'revokeCapability'),
-  'access grant-role': entry(heavy, 'grantRoleCapability'),
-  'access revoke-role': entry(heavy, 'revokeRoleCapability'),
-  'access add-user': entry(heavy, 'addUserCapability'),
-  'access password': entry(heavy, 'passwordCapability'),
-  'access delete-user': entry(heavy, 'deleteUserCapability'),
-  'access delete-role': entry(heavy, 'deleteRoleCapability'),
-  'access enable': entry(heavy, 'enableCapability'),
+  put: entry(keys, 'putCapability'),
+  delete: entry(keys, 'deleteCapability', 'etcd_prepare_change'),
+  import: entry(keys, 'importCapability'),
+  restore: entry(recovery, 'restoreCapability', 'etcd_prepare_change'),
+  'free-space': entry(maintenance, 'freeSpaceCapability', 'etcd_prepare_change'),
+  compact: entry(maintenance, 'compactCapability', 'etcd_prepare_change'),
+  defragment: entry(maintenance, 'defragmentCapability', 'etcd_prepare_change'),
+  disarm: entry(maintenance, 'disarmCapability', 'etcd_prepare_change'),
+  'move-leader': entry(maintenance, 'moveLeaderCapability', 'etcd_prepare_change'),
+  'member add': entry(maintenance, 'addMemberCapability', 'etcd_prepare_change'),
+  'member update': entry(maintenance, 'updateMemberCapability', 'etcd_prepare_change'),
+  'member remove': entry(maintenance, 'removeMemberCapability', 'etcd_prepare_change'),
+  'member promote': entry(maintenance, 'promoteMemberCapability', 'etcd_prepare_change'),
+  'lease list': entry(keys, 'leasesCapability'),
+  'lease renew': entry(keys, 'renewLeaseCapability'),
+  'lease revoke': entry(keys, 'revokeLeaseCapability'),
+  'access show': entry(access, 'accessCapability'),
+  'access grant': entry(access, 'grantCapability'),
+  'access revoke': entry(access, 'revokeCapability'),
+  'access grant-role': entry(access, 'grantRoleCapability'),
+  'access revoke-role': entry(access, 'revokeRoleCapability'),
+  'access add-user': entry(access, 'addUserCapability'),
+  'access password': entry(access, 'passwordCapability'),
+  'access delete-user': entry(access, 'deleteUserCapability'),
+  'access delete-role': entry(access, 'deleteRoleCapability'),
+  'access enable': entry(access, 'enableCapability'),
 };
 
 export type CapabilityName = keyof typeof list;

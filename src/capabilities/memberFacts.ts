@@ -21,10 +21,17 @@ export function memberKey({ id, endpoint }: Pick<MemberFacts, 'id' | 'endpoint'>
 
 /** Sorts members by name, with numbers by value. The member list is sorted by id, which means nothing to users. */
 export function inOrderOfNames<Member extends MemberFacts>(members: readonly Member[]): readonly Member[] {
-  return [...members].sort((a, b) => nameOrder.compare(memberName(a), memberName(b)) || (a.id < b.id ? -1 : 1));
+  return [...members].sort((a, b) => compareMemberNames(memberName(a), memberName(b)) || (a.id < b.id ? -1 : 1));
 }
 
-const nameOrder = new Intl.Collator('en', { numeric: true });
+/** Creating it loads the data of ICU, which would delay the start of every command. */
+let nameOrder: Intl.Collator | undefined;
+
+/** Sorts `member2` before `member10`. */
+export function compareMemberNames(a: string, b: string): number {
+  nameOrder ??= new Intl.Collator('en', { numeric: true });
+  return nameOrder.compare(a, b);
+}
 
 /** Returns the name of a member. Before it has one: its endpoint, its peer URL or its id. */
 export function memberName({ id, name, peerUrls, endpoint }: MemberFacts): string {

@@ -105,7 +105,6 @@ const loadedOnFirstUse = {
     'src/vscode/shared/connections/snapshot/openFileConnection',
   ],
   'the start of a command': [
-    'src/capabilities/heavySubjects',
     'src/capabilities/search/shared/resolveName',
     'src/cli/program',
     'src/report/errors/plainSentence',

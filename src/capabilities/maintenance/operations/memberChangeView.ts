@@ -11,6 +11,7 @@ import { quorumText } from '#report/quorumText';
 import type { ReportSeats, ReportSection, ReportView } from '#report/reportView';
 import { goodIfSeen } from '#report/verdict';
 import type { ChangeView } from '../../longChange';
+import { compareMemberNames } from '../../memberFacts';
 import { changeLabel, obstacleText } from './memberTexts';
 import { forgottenView, type OperationState, operationView } from './operationView';
 import { memberName, stepView } from './stepTexts';
@@ -138,8 +139,6 @@ function resultVerdict(plan: MemberPlan, report: PlanReport): ReportView['verdic
       });
 }
 
-const nameOrder = new Intl.Collator('en', { numeric: true });
-
 /** If the members could not be checked, a picture of their votes would be wrong. */
 const unknownVotes: readonly (MemberObstacle['reason'] | undefined)[] = [
   'membersUnknown',
@@ -161,7 +160,7 @@ function quorumSection({ plan, phase }: OperationState<MemberPlan>): readonly Re
       detail: votesText(votesOf(members)),
       seats: members
         .map(member => ({ name: memberName(member.id === 0n ? undefined : member.id, plan), look: lookOf(member) }))
-        .toSorted((a, b) => nameOrder.compare(a.name, b.name)),
+        .toSorted((a, b) => compareMemberNames(a.name, b.name)),
     }),
   );
   return [{ title: l10n.t('Quorum'), seats }];

@@ -1,6 +1,7 @@
-import { createContext, Script } from 'node:vm';
+import { type Context, createContext, Script } from 'node:vm';
 
-const context = createContext({ job: undefined });
+/** Creating it takes milliseconds, which most commands would spend in vain. */
+let context: Context | undefined;
 const script = new Script('job()');
 
 /**
@@ -8,6 +9,7 @@ const script = new Script('job()');
  * text of a hundred characters. Node can only stop what runs in a context of its own.
  */
 export function withTimeLimit<Result>(job: () => Result, maxMilliseconds: number): Result | undefined {
+  context ??= createContext({ job: undefined });
   context.job = job;
   try {
     return script.runInContext(context, { timeout: maxMilliseconds });
