@@ -4,6 +4,7 @@
  *
  *   node scripts/build.mjs [--watch] [--tests] [--production]
  */
+import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -59,6 +60,24 @@ const grpcWithoutLoader = {
   },
 };
 
+/** Node.js compiles a large pattern for the first check of an IPv6 address. gRPC makes that check for every host. */
+const netForGrpc = `
+  const net = require('node:net');
+  module.exports = { __proto__: net, isIPv6: host => host.includes(':') && net.isIPv6(host) };`;
+
+/** @type {import('esbuild').Plugin} */
+const grpcWithoutPattern = {
+  name: 'grpc-without-pattern',
+  setup(build) {
+    build.onResolve({ filter: /^net$/ }, ({ path, importer }) =>
+      /grpc-js.build.src.(load-balancer-pick-first|subchannel-address)\.js$/.test(importer)
+        ? { path, namespace: 'net-for-grpc' }
+        : undefined,
+    );
+    build.onLoad({ filter: /.*/, namespace: 'net-for-grpc' }, () => ({ contents: netForGrpc }));
+  },
+};
+
 /**
  * Returns a module that exports each value of VS Code's API. The bundle keeps only those that are used, unless a file
  * uses `vscode` as a whole, as in `const { window } = vscode`.
@@ -91,7 +110,7 @@ const bundle = {
   ...forNode,
   bundle: true,
   minify: production,
-  plugins: [compressedSqlite, grpcWithoutLoader],
+  plugins: [compressedSqlite, grpcWithoutLoader, grpcWithoutPattern],
   // Its main file is a UMD module, which loads its parts in a way that no bundler can follow.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
 };
@@ -108,7 +127,8 @@ const extension = {
   ...bundle,
   entryPoints: {
     extension: 'src/extension.ts',
-    etcdscope: 'src/etcdscope.ts',
+    // The command line where it has no code cache. It shares nearly all of its files with the extension.
+    program: 'src/cli/program.ts',
     folderGuard: 'src/folderGuard.ts',
     // The thread that parses long texts. It shares the schema of Kubernetes, which is a fifteenth of the package.
     kubernetesThread: 'src/core/kubernetes/internal/thread/textWorker.ts',
@@ -123,6 +143,79 @@ const extension = {
   plugins: [...bundle.plugins, requiredVscode],
   metafile: production,
   banner: { js: commonJsNames },
+};
+
+/**
+ * Gets the modules of Node.js with `require`. An `import` reads all of their exports, and some of those load further
+ * modules, such as Web Crypto. @type {import('esbuild').Plugin}
+ */
+const requiredBuiltIns = {
+  name: 'required-built-ins',
+  setup(build) {
+    build.onResolve({ filter: /^node:/ }, ({ path, kind }) =>
+      kind === 'import-statement' ? { path, namespace: 'built-in' } : undefined,
+    );
+    build.onLoad({ filter: /.*/, namespace: 'built-in' }, ({ path }) => ({
+      contents: `module.exports = require('${path}');`,
+    }));
+  },
+};
+
+/** @type {import('esbuild').Plugin} */
+const externalProgram = {
+  name: 'external-program',
+  setup(build) {
+    build.onResolve({ filter: /^#cli\/program$/ }, () => ({ path: './program.mjs', external: true }));
+  },
+};
+
+/** What starts the command line: it loads `commandLine.js` or `program.mjs`. @type {import('esbuild').BuildOptions} */
+const starter = {
+  ...bundle,
+  entryPoints: ['src/etcdscope.ts'],
+  format: 'esm',
+  outfile: 'dist/etcdscope.mjs',
+  plugins: [requiredBuiltIns, externalProgram],
+  banner: { js: commonJsNames },
+};
+
+/**
+ * Writes the digest of a bundle into its first line, and makes it ASCII. The digest shows whether a code cache belongs to the bundle, without
+ * hashing megabytes in every run. @type {import('esbuild').Plugin}
+ */
+const digestInFirstLine = {
+  name: 'digest-in-first-line',
+  setup(build) {
+    build.onEnd(({ errors }) => {
+      const path = join(root, build.initialOptions.outfile);
+      if (errors.length > 0) {
+        return;
+      }
+      // The bundle is read as Latin-1, but esbuild does not escape the characters of regular expressions.
+      const code = readFileSync(path, 'utf8').replaceAll(
+        /[^\0-\x7f]/g,
+        character => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+      );
+      writeFileSync(path, code.replace('//', `// ${createHash('sha256').update(code).digest('hex')}`));
+    });
+  },
+};
+
+/**
+ * All commands in one script, because V8 can cache the code of a script but not that of modules in Node.js 20. What
+ * `import()` reaches still runs on first use. @type {import('esbuild').BuildOptions}
+ */
+const commandLine = {
+  ...bundle,
+  entryPoints: ['src/cli/program.ts'],
+  format: 'cjs',
+  outfile: 'dist/commandLine.js',
+  supported: { 'dynamic-import': false },
+  plugins: [...bundle.plugins, digestInFirstLine],
+  metafile: production,
+  // Adding these at run time would copy the whole text.
+  banner: { js: '//\n(function (module, require, __filename, __dirname) {' },
+  footer: { js: '})' },
 };
 
 /** What the editor loads. It imports `extension.mjs`. @type {import('esbuild').BuildOptions} */
@@ -308,7 +401,16 @@ writeCompressed('test/fixtures/incidents/bad-rollout.tar.gz', 'sample-incident.t
 cpSync(join(root, 'test/fixtures/trouble/sample.tar.gz'), join(root, 'dist/sample-diagnosis.tar.gz'));
 
 const bundled = new Set();
-for (const options of [main, extension, core, snapshotThread, panels, ...(flags.has('--tests') ? tests() : [])]) {
+for (const options of [
+  main,
+  extension,
+  starter,
+  commandLine,
+  core,
+  snapshotThread,
+  panels,
+  ...(flags.has('--tests') ? tests() : []),
+]) {
   const build = await context(options);
   if (flags.has('--watch')) {
     await build.watch();

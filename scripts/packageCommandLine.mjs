@@ -11,7 +11,7 @@ const target = process.argv[2] ?? join(root, 'dist/command-line');
 const read = name => JSON.parse(readFileSync(join(root, name), 'utf8'));
 const outputs = read('dist/extension.meta.json');
 
-const files = new Set(['dist/etcdscope.mjs', 'dist/kubernetesThread.mjs', 'dist/valuesThread.mjs']);
+const files = new Set(['dist/program.mjs', 'dist/kubernetesThread.mjs', 'dist/valuesThread.mjs']);
 for (const file of files) {
   for (const { path } of outputs[file].imports.filter(({ external }) => !external)) {
     files.add(path);
@@ -19,6 +19,8 @@ for (const file of files) {
 }
 rmSync(target, { recursive: true, force: true });
 for (const name of [
+  'dist/etcdscope.mjs',
+  'dist/commandLine.js',
   ...files,
   'dist/snapshot.js',
   'dist/node-sqlite3-wasm.wasm.br',

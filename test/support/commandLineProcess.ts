@@ -1,15 +1,18 @@
 /**
- * Started by `runCommandLine`: runs one command after another with the built command line. A new process would spend
+ * Started by `runCommandLine`: runs one command after another with the bundle of the command line. A new process would spend
  * most of its time compiling the same code again.
  */
+
+import { dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
-import { pathToFileURL } from 'node:url';
+import { loadBundle } from '#cli/codeCache';
 import type { CommandAnswer, CommandRequest } from './commandLine';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const output = capture('stdout');
 const errors = capture('stderr');
-let runs = 0;
+type Program = typeof import('#cli/program');
+let program: Program | undefined;
 
 /** Replaces a standard stream for good, because Node's own warnings keep the first one that they use. */
 function capture(name: 'stdout' | 'stderr'): Buffer[] {
@@ -51,8 +54,9 @@ async function run({ path, args, environment, cwd }: CommandRequest): Promise<vo
     process.send?.(answer);
   });
   process.channel?.unref();
-  // The query makes Node run the entry point again. What it imports stays loaded.
-  await import(`${pathToFileURL(path)}?${runs++}`);
+  // No cache is saved, so its folder need not exist.
+  program ??= loadBundle<Program>(join(dirname(path), 'commandLine.js'), { folder: __dirname, name: 'none' }).exports;
+  await program.runProgram(args);
 }
 
 process.on('message', run);

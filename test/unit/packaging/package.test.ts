@@ -24,6 +24,8 @@ const required = [
   'dist/main.cjs',
   'dist/extension.mjs',
   'dist/etcdscope.mjs',
+  'dist/commandLine.js',
+  'dist/program.mjs',
   'dist/folderGuard.mjs',
   'dist/node-sqlite3-wasm.wasm.br',
   'dist/sample-cluster.db.br',
@@ -124,10 +126,13 @@ describe('the package that users install', () => {
     rmSync(unpacked, { recursive: true });
     const snapshot = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
     const program = join(folder, 'package/bin/etcdscope.mjs');
-    assert.match(
-      execFileSync(process.execPath, [program, 'snapshot', 'status', snapshot]).toString(),
-      /The snapshot is intact/,
-    );
+    // Without a home, it has no code cache and loads different files.
+    for (const env of [{}, { HOME: folder }]) {
+      assert.match(
+        execFileSync(process.execPath, [program, 'snapshot', 'status', snapshot], { env }).toString(),
+        /The snapshot is intact/,
+      );
+    }
   });
 
   it('activates in an editor that can neither import it nor resolve an import of vscode', () => {
@@ -155,14 +160,12 @@ describe('the package that users install', () => {
   });
 
   it('loads none of the commands for --version and --help', () => {
-    assert.deepEqual(inputsLoadedWith(readOutputs(), 'dist/etcdscope.mjs').toSorted(), [
-      'package.json',
-      'src/cli/help.ts',
-      'src/etcdscope.ts',
-    ]);
+    const starter = textOf('dist/etcdscope.mjs');
+    assert.ok(starter.length < 16 * kilobyte, `${starter.length} bytes`);
+    assert.doesNotMatch(starter, /(from|import)\s*"\./);
   });
 
-  it('loads less than 1.6 MB to get a key', () => {
+  it('loads less than 1.6 MB to get a key without a code cache', () => {
     const outputs = readOutputs();
     const entries = /^src\/(cli\/program|core\/etcd\/openEtcd|capabilities\/(browse\/index|search\/resolveName))\.ts/;
     const loaded = Object.keys(outputs)
@@ -179,7 +182,7 @@ describe('the package that users install', () => {
         inputsLoadedWith(outputs, file).some(input => input.includes(part)),
       );
     assert.deepEqual(heavyParts('dist/extension.mjs'), []);
-    assert.deepEqual(heavyParts(fileOfPart(outputs, 'program')), []);
+    assert.deepEqual(heavyParts('dist/program.mjs'), []);
     for (const part of ['afterActivation', 'rows']) {
       assert.deepEqual(heavyParts(fileOfPart(outputs, part)), [], part);
     }
