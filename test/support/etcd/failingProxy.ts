@@ -10,6 +10,7 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import type { Readable } from 'node:stream';
 
 /** The status and the message with which etcd reports each failure (etcd, api/v3rpc/rpctypes/error.go). */
 const failures = {
@@ -26,6 +27,8 @@ export interface FailingProxy {
   targetPort: number;
   /** Is asked for each call, with a method such as `Maintenance/Status`. Undefined passes the call on. */
   decide: (method: string) => CallFailure | undefined;
+  /** Is called with the response to each call that is passed on. */
+  observe: (method: string, response: Readable) => void;
   /** Stops forwarding the responses of the watches that are open now. All other calls continue to work. */
   muteWatches(): void;
   /** Resets the watches that are open now, as a proxy does at its time limit. */
@@ -33,18 +36,23 @@ export interface FailingProxy {
   close(): void;
 }
 
+/** In bytes. With the default of HTTP/2, a distant member would send only 64 KiB in each round trip. */
+const initialWindowSize = 4 * 1024 * 1024;
+
 /** What gRPC adds itself, or may not be sent on. */
 const connectionHeaders = new Set(['connection', 'host']);
 
 export async function startFailingProxy(targetPort = 0): Promise<FailingProxy> {
   const watches = new Map<ServerHttp2Stream, ClientHttp2Stream>();
   const grpc = createHttp2Server().on('session', session => {
-    const target = connectHttp2(`http://127.0.0.1:${proxy.targetPort}`);
+    const target = connectHttp2(`http://127.0.0.1:${proxy.targetPort}`, { settings: { initialWindowSize } });
+    target.once('connect', () => target.setLocalWindowSize(initialWindowSize));
     target.on('error', () => {}).once('close', () => session.destroy());
     session.on('error', () => {}).once('close', () => target.destroy());
     session.on('stream', (stream, headers) => {
       stream.on('error', () => {});
-      const failure = proxy.decide((headers[':path'] ?? '').replace('/etcdserverpb.', ''));
+      const method = (headers[':path'] ?? '').replace('/etcdserverpb.', '');
+      const failure = proxy.decide(method);
       if (failure) {
         stream.respond(
           { ':status': 200, 'content-type': 'application/grpc', ...failures[failure] },
@@ -52,7 +60,8 @@ export async function startFailingProxy(targetPort = 0): Promise<FailingProxy> {
         );
       } else if (!target.destroyed) {
         const onward = passOn(stream, headers, target);
-        if (headers[':path']?.endsWith('/Watch')) {
+        proxy.observe(method, onward);
+        if (method === 'Watch/Watch') {
           watches.set(
             stream.once('close', () => watches.delete(stream)),
             onward,
@@ -78,6 +87,7 @@ export async function startFailingProxy(targetPort = 0): Promise<FailingProxy> {
     endpoint: `http://127.0.0.1:${await listen(front)}`,
     targetPort,
     decide: () => undefined,
+    observe: () => undefined,
     muteWatches: () => {
       for (const [stream, onward] of watches) {
         onward.unpipe(stream).resume();
