@@ -2,7 +2,7 @@
  * Prints what the main tasks take over a link with a round trip of 80 ms, and what they cost the cluster. See
  * docs/performance.md.
  *
- *   npm run bench -- distance [small] [large] [history] [window] [--beside FOLDER]
+ *   npm run bench -- distance [everyday] [small] [large] [history] [window] [--beside FOLDER]
  */
 
 import { spawn } from 'node:child_process';
@@ -27,6 +27,7 @@ import { builds, type Figures, median, timed } from '#test/support/sideBySide';
 import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { measureNode, measureProgram } from '../large/measureProgram';
+import { measureEverydayCommands } from './everydayCommands';
 
 const roundTrip = 80;
 /**
@@ -44,7 +45,7 @@ interface Far {
   readonly options: readonly string[];
 }
 
-const parts = { small, large, history, window };
+const parts = { everyday: () => measureEverydayCommands(roundTrip), small, large, history, window };
 
 export async function run(args: readonly string[]): Promise<void> {
   console.log('| Work | This build | Beside | Aim |\n|---|---|---|---|');

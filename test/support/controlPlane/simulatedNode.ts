@@ -11,8 +11,13 @@ const pauseMilliseconds = 500;
 /** A kubelet renews its Lease every ten seconds. */
 const roundsPerRenewal = 20;
 
-/** Registers the node unless it exists, and returns the function that stops it. */
-export async function startSimulatedNode(api: ApiClient): Promise<() => Promise<void>> {
+let addresses = 0;
+
+/**
+ * Registers the node unless it exists, and returns the function that stops it.
+ * @param givesAddresses True if its Pods get an IP address, without which no Service has endpoints.
+ */
+export async function startSimulatedNode(api: ApiClient, givesAddresses: boolean): Promise<() => Promise<void>> {
   const capacity = { cpu: '64', memory: '256Gi', pods: '250' };
   const conditions = [{ type: 'Ready', status: 'True', lastHeartbeatTime: new Date() }];
   if (!(await api.get(`/api/v1/nodes/${name}`))) {
@@ -23,7 +28,7 @@ export async function startSimulatedNode(api: ApiClient): Promise<() => Promise<
   const running = (async () => {
     for (let round = 0; !isStopped; round++) {
       // A kubelet also tries again after an error. A test that waits for its Pods fails if the error persists.
-      await runRound(api, round).catch(error => console.log(`The simulated node: ${error}`));
+      await runRound(api, round, givesAddresses).catch(error => console.log(`The simulated node: ${error}`));
       await sleep(pauseMilliseconds);
     }
   })();
@@ -33,22 +38,24 @@ export async function startSimulatedNode(api: ApiClient): Promise<() => Promise<
   };
 }
 
-async function runRound(api: ApiClient, round: number): Promise<void> {
+async function runRound(api: ApiClient, round: number, givesAddresses: boolean): Promise<void> {
   if (round % roundsPerRenewal === 0) {
     // This field requires microseconds.
     await api.patch(`${leases}/${name}`, { spec: { renewTime: new Date().toISOString().replace('Z', '000Z') } });
   }
   for (const pod of await api.list(`/api/v1/pods?fieldSelector=spec.nodeName=${name}`)) {
-    await runPod(api, pod);
+    await runPod(api, pod, givesAddresses);
   }
 }
 
-async function runPod(api: ApiClient, { metadata, status }: ApiObject): Promise<void> {
+async function runPod(api: ApiClient, { metadata, status }: ApiObject, givesAddresses: boolean): Promise<void> {
   const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`;
   if (metadata.deletionTimestamp) {
     await api.delete(path, { gracePeriodSeconds: 0, preconditions: { uid: metadata.uid } });
   } else if (status?.phase === 'Pending') {
     const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: new Date() }];
-    await api.patch(`${path}/status`, { status: { phase: 'Running', conditions } });
+    addresses++;
+    const podIP = givesAddresses ? `10.244.${addresses >> 8}.${addresses & 0xff}` : undefined;
+    await api.patch(`${path}/status`, { status: { phase: 'Running', conditions, podIP } });
   }
 }

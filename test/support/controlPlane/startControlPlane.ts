@@ -29,7 +29,7 @@ export interface ControlPlane {
 }
 
 /** Resolves when the API server is ready and the controllers work. @throws {UnavailableError} */
-export async function startControlPlane({ hasAuditLog = false } = {}): Promise<ControlPlane> {
+export async function startControlPlane({ hasAuditLog = false, givesAddresses = false } = {}): Promise<ControlPlane> {
   const programs = await findKubernetes();
   const folder = await mkdtemp(join(tmpdir(), 'etcdscope-control-plane-'));
   const undo: (() => unknown)[] = [() => rm(folder, { recursive: true, force: true })];
@@ -90,7 +90,7 @@ export async function startControlPlane({ hasAuditLog = false } = {}): Promise<C
     // five minutes.
     const startScheduler = () => start('kube-scheduler', { ...client, 'pod-max-in-unschedulable-pods-duration': '1s' });
     let scheduler = await startScheduler();
-    let stopNode = await startSimulatedNode(api);
+    let stopNode = await startSimulatedNode(api, givesAddresses);
     undo.push(() => stopNode());
     await eventually(
       'the controllers to create the default ServiceAccount',
@@ -112,7 +112,7 @@ export async function startControlPlane({ hasAuditLog = false } = {}): Promise<C
       await untilReady();
       controllers = await startControllers();
       scheduler = await startScheduler();
-      stopNode = await startSimulatedNode(api);
+      stopNode = await startSimulatedNode(api, givesAddresses);
     };
     return { etcd, api, auditLog, kubeconfig: files.kubeconfig, freeze, restartControllers, whileStopped, stop };
   } catch (error) {
