@@ -32,14 +32,16 @@ export interface Page {
   readonly skip?: number | undefined;
 }
 
+/** Returns true if the item at an index is on a page. */
+export function isOnPage(index: number, { limit = defaultLimit, skip = 0 }: Page): boolean {
+  return index >= skip && index < skip + limit;
+}
+
 /** Counts all items, and keeps those of a page. */
-export async function collectPage<T>(
-  all: AsyncIterable<T> | Iterable<T>,
-  { limit = defaultLimit, skip = 0 }: Page,
-): Promise<Listed<T>> {
-  const listed: Listed<T> = { items: [], skip, total: 0 };
+export async function collectPage<T>(all: AsyncIterable<T> | Iterable<T>, page: Page): Promise<Listed<T>> {
+  const listed: Listed<T> = { items: [], skip: page.skip ?? 0, total: 0 };
   for await (const item of all) {
-    if (listed.total++ >= skip && listed.items.length < limit) {
+    if (isOnPage(listed.total++, page)) {
       listed.items.push(item);
     }
   }

@@ -3,10 +3,9 @@ import { presentItems } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
 import type { ShapeType } from '#core/base/shape';
 import { searchValues } from '#core/inspection/searchValues';
-import { BatchedReader } from '#core/keyspace/batchedReader';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
-import { currentRevision, readKey } from '#core/keyspace/readKey';
+import { currentRevision } from '#core/keyspace/readKey';
 import { searchKeys } from '#core/keyspace/searchKeys';
 import { hasOpaque } from '#core/kubernetes/opaqueText';
 import { hasSecretInThread } from '#core/kubernetes/textThread';
@@ -18,7 +17,7 @@ import type { ReportSection, ReportView } from '#report/reportView';
 import { type Capability, field, inputOf, jsonFormat, type RunContext, readOptions, required } from '../capability';
 import { atField, namedReader } from '../keyContent';
 import { createLeaseTest, leaseSelectionField, selectByLease } from '../leaseSelection';
-import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../listed';
+import { collectPage, headlineWithPage, isOnPage, type Listed, type Page, pageFields, pageText } from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -54,6 +53,11 @@ interface Match {
   readonly lines?: readonly Pick<FoundLine, 'line' | 'text'>[];
 }
 
+/** A match whose lines have not been checked for secrets yet. */
+interface UncheckedMatch extends Match {
+  readonly value?: Uint8Array | undefined;
+}
+
 export interface Search {
   readonly source: SourceFacts;
   readonly in: NonNullable<Input['in']>;
@@ -69,7 +73,7 @@ export interface Search {
 /** The maximum number of lines of a value in a report. */
 const maxLines = 3;
 
-async function* find(source: Source, ...search: Parameters<typeof findMatches>): AsyncGenerator<Match> {
+async function* find(source: Source, ...search: Parameters<typeof findMatches>): AsyncGenerator<UncheckedMatch> {
   const [reader, { lease }, context] = search;
   const isSelected = await createLeaseTest(source, lease, context);
   const matches = findMatches(...search);
@@ -82,7 +86,7 @@ async function* findMatches(
   input: Input,
   context: RunContext,
   onProgress: (unsearched: Unsearched, hidden: KeyGroup | undefined) => void,
-): AsyncGenerator<Match> {
+): AsyncGenerator<UncheckedMatch> {
   const prefix = prefixFromInput(input.prefix ?? '');
   const { signal, progress } = context;
   if ((input.in ?? 'keys') === 'keys') {
@@ -106,6 +110,7 @@ async function* findMatches(
   const found = searchValues(concealed?.wrap(reader) ?? reader, queryOf(input), {
     ...options,
     prefixes: [prefix],
+    withValues: !concealed,
     onPage: keyValues => concealed?.noteSearched(keyValues.filter(isInScope)),
     onProgress: each => {
       options.onProgress?.(each);
@@ -116,9 +121,9 @@ async function* findMatches(
       );
     },
   });
-  for await (const { key, lines } of found) {
+  for await (const { key, lines, value } of found) {
     if (isInScope({ key })) {
-      yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })) };
+      yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })), ...(value && { value }) };
     }
   }
 }
@@ -141,23 +146,19 @@ async function* kindsFirst(found: AsyncIterable<Match>, query: KeyQuery): AsyncG
 
 /**
  * Drops the lines of values that have a secret: a line can be cut so that its name is missing. Reports go into
- * pipelines and tickets.
+ * pipelines and tickets. The check takes milliseconds, so the matches of other pages lose their lines without it.
  */
-async function withoutSecretLines(reader: KeyspaceReader, matches: readonly Match[], { signal }: RunContext) {
-  const batched = new BatchedReader(reader, { signal });
-  const read = async (match: Match) => ({
-    match,
-    stored: match.lines?.length ? await readKey(batched, match.key) : undefined,
-  });
-  const shown: Match[] = [];
-  for await (const { match, stored } of batched.each(matches, read)) {
-    const mayShow = stored && !(await hasSecretInThread(match.key, stored.value, reader.etcdPrefixes));
-    const lines = match.lines?.filter(
-      ({ text }) => mayShow && !hasOpaque(text, /[\w./-]+(?="?[:=])/.exec(text)?.[0] ?? ''),
-    );
-    shown.push(lines ? { ...match, lines } : match);
+async function* withoutSecretLines(
+  { etcdPrefixes }: KeyspaceReader,
+  matches: AsyncIterable<UncheckedMatch>,
+  page: Page,
+): AsyncGenerator<Match> {
+  let index = 0;
+  for await (const { key, lines, value } of matches) {
+    const mayShow = isOnPage(index++, page) && value && !(await hasSecretInThread(key, value, etcdPrefixes));
+    const shown = lines?.filter(({ text }) => mayShow && !hasOpaque(text, /[\w./-]+(?="?[:=])/.exec(text)?.[0] ?? ''));
+    yield shown ? { key, lines: shown } : { key };
   }
-  return shown;
 }
 
 function queryOf({ text, in: place, regex, matchCase = false }: Input): ValueQuery {
@@ -188,16 +189,14 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
     let unsearched = allSearched;
     let hidden: KeyGroup | undefined;
     const reader = await namedReader(source.reader, input.at, context);
-    const revision = await currentRevision(reader, context);
-    const found = await collectPage(
-      find(source, reader, input, context, (each, hiddenKeys) => {
-        unsearched = each;
-        hidden = hiddenKeys?.count ? hiddenKeys : undefined;
-      }),
-      input,
-    );
-    const items = context.conceal ? found.items : await withoutSecretLines(reader, found.items, context);
-    const matches = { ...found, items };
+    const found = find(source, reader, input, context, (each, hiddenKeys) => {
+      unsearched = each;
+      hidden = hiddenKeys?.count ? hiddenKeys : undefined;
+    });
+    const [revision, matches] = await Promise.all([
+      currentRevision(reader, context),
+      collectPage<Match>(context.conceal ? found : withoutSecretLines(reader, found, input), input),
+    ]);
     context.completeness?.omit(...unsearchedSentences(unsearched));
     const hint = matches.total === 0 ? await findHint(source, input, context) : undefined;
     return { source: sourceFacts(source, revision), in: input.in ?? 'keys', matches, unsearched, hidden, hint };

@@ -25,6 +25,8 @@ export interface FoundValue {
   readonly lines: readonly FoundLine[];
   /** The number of matches, at most 1000. */
   readonly count: number;
+  /** The stored value that the lines are from. Only with `withValues`. */
+  readonly value?: Uint8Array;
 }
 
 export interface SearchValuesProgress extends InspectionProgress {
@@ -53,6 +55,8 @@ const secrets = bytesFromText('/secrets');
 export interface SearchValuesOptions extends Omit<InspectionReadOptions, 'onProgress'> {
   /** Protobuf messages of these types are searched as their documents show them. */
   readonly messageTypeOf?: MessageTypeOf;
+  /** True to get a copy of each value that has lines, for example to look for secrets in it. */
+  readonly withValues?: boolean;
   /** Called once with each page of keys, before the query is applied. The next page can overwrite their bytes. */
   readonly onPage?: (keyValues: readonly KeyValue[]) => void;
   /** Called after each page of keys. */
@@ -71,7 +75,7 @@ export async function* searchValues(
   query: ValueQuery,
   options: SearchValuesOptions = {},
 ): AsyncGenerator<FoundValue, void, undefined> {
-  const { onPage, onProgress, messageTypeOf, ...readOptions } = options;
+  const { onPage, onProgress, messageTypeOf, withValues, ...readOptions } = options;
   const filter = new RawFilter(query);
   if (query.kind !== 'field') {
     // Fails before anything is read.
@@ -101,7 +105,8 @@ export async function* searchValues(
       } else if (found.isNotText || (candidate.mayHideMatch && found.count === 0)) {
         notText.add(candidate.keyValue.key);
       } else if (found.count > 0) {
-        yield describeMatch(reader, candidate, found);
+        const match = describeMatch(reader, candidate, found);
+        yield withValues && match.lines.length > 0 ? { ...match, value: candidate.keyValue.value.slice() } : match;
       }
     }
     onProgress?.({
