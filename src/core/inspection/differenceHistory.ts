@@ -1,11 +1,10 @@
 import { latin1FromBytes } from '../base/bytes';
-import { batchesOf } from '../base/collections';
 import { yieldIfDue } from '../base/eventLoop';
+import { BatchedReader } from '../keyspace/batchedReader';
 import type { KeyDifference } from '../keyspace/compareKeyspaces';
 import { compareKeyspaces } from '../keyspace/compareKeyspaces';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { maxKeyBytesTogether } from '../keyspace/keyspaceReader';
-import { currentRevision, readPastKeys } from '../keyspace/readKey';
+import { currentRevision, readKeyAtRevision } from '../keyspace/readKey';
 import type { WriteHistory } from '../keyspace/writeHistory';
 import { prefixesOfBoth } from '../kubernetes/registryObjects';
 import { describeRegistryKey } from '../kubernetes/registryPath';
@@ -13,12 +12,6 @@ import { describeRegistryKey } from '../kubernetes/registryPath';
 const maxDifferences = 100_000;
 /** The maximum total size of the differing keys, in bytes. */
 const maxKeyBytes = 32 * 1024 * 1024;
-/** Batches are small, because each key can have two values of more than a megabyte. */
-const together = {
-  maxItems: 16,
-  maxSize: maxKeyBytesTogether,
-  sizeOf: ({ key }: Pick<KeyDifference, 'key'>) => key.length,
-};
 
 /**
  * The order in which differences are processed. They have no times, so likely causes come before their effects. `*` is
@@ -65,18 +58,22 @@ export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader
       const placeOf = ({ rank, right }: (typeof found)[number]) =>
         order[rank] === 'pods' && !right ? rank - 0.5 : rank;
       found.sort((a, b) => placeOf(a) - placeOf(b) || Number(a.revision - b.revision));
-      for (const batch of batchesOf<(typeof found)[number]>(found, together)) {
-        const read = async (reader: KeyspaceReader, revision: bigint) => {
-          const keys = batch.map(({ key }) => ({ key, revision }));
-          return (await readPastKeys(reader, keys, { signal })).map(each => (each === 'compacted' ? undefined : each));
-        };
-        const [left, right] = await Promise.all([read(earlier, since), read(later, until)]);
-        for (const [at, { key, kind, revision }] of batch.entries()) {
-          const lease = () => (right[at] ?? left[at])?.lease ?? 0n;
-          const before = () => left[at]?.value;
-          const value = () => right[at]?.value;
-          take({ key, id: latin1FromBytes(key), revision, action: kind, lease, value, before });
-        }
+      const ofEarlier = new BatchedReader(earlier, { signal });
+      const ofLater = new BatchedReader(later, { signal });
+      const readBoth = async (difference: (typeof found)[number]) => {
+        const states = await Promise.all([
+          readKeyAtRevision(ofEarlier, difference.key, { revision: since }),
+          readKeyAtRevision(ofLater, difference.key, { revision: until }),
+        ]);
+        const [left, right] = states.map(each => (each === 'compacted' ? undefined : each));
+        return { difference, left, right };
+      };
+      for await (const { difference, left, right } of ofLater.each(found, readBoth)) {
+        const { key, kind: action, revision } = difference;
+        const lease = () => (right ?? left)?.lease ?? 0n;
+        const before = () => left?.value;
+        const value = () => right?.value;
+        take({ key, id: latin1FromBytes(key), revision, action, lease, value, before });
         await yieldIfDue();
       }
       return { since, until, gap: isFull() ? 'limit' : undefined };

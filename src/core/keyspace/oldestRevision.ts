@@ -4,11 +4,12 @@ import type { CallOptions } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
 import { readKeyAtRevision } from './readKey';
 
-const readsAtOnce = 8;
+/** Each is a lookup of one key without its value, which costs the server very little. */
+const readsAtOnce = 32;
 
 /**
  * Returns the oldest revision that can be read: that of the last compaction, or 1n. etcd has no call for this, so it is
- * searched for with small reads, in about eight round trips.
+ * searched for with small reads, in three to six round trips.
  * @param key Any key that the user can read. It need not exist.
  * @param newest The current revision.
  * @throws {EtcdscopeError} whatever reading throws; `cancelled`.

@@ -71,12 +71,17 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     const kind = kindOfKey(object, textAt(state, 'kind'));
     const objects = new ObjectReader(source.reader, context.signal);
     const registry = registryOfKey(focus, source.etcdPrefixes) ?? '';
+    const isCurrent = until === undefined;
+    const [isAfterRestore, waiting] = await Promise.all([
+      isCurrent && followsRestore(source, timeline, context),
+      isCurrent && state && findWaiting(objects, registry, state, timeline.until),
+    ]);
     return {
       isFocusUnread: !state,
       isFocusUndecodable: isUndecodable(decoded) || undefined,
       isFocusCompressed: isCompressedObject(await readPlaintext(stored, context)) || undefined,
-      followsRestore: (until === undefined && (await followsRestore(source, timeline, context))) || undefined,
-      ...(state && until === undefined && (await findWaiting(objects, registry, state, timeline.until))),
+      followsRestore: isAfterRestore || undefined,
+      ...waiting,
       ...timeline,
       focus: objectText({ ...object, kind }),
       focusKind: kind,

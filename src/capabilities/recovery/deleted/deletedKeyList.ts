@@ -70,15 +70,17 @@ export async function listDeletedKeys(
   const inHistory = page.items.flatMap(({ deleted, from }) =>
     from === undefined && !deleted.isRemnant ? [deleted] : [],
   );
-  const [first, last] = await Promise.all(
-    [inHistory[0], inHistory.at(-1)].map(
-      each => each && timeOfRevision(source.reader, each.leftRevision + 1n, { signal, isExact: true }),
-    ),
-  );
+  const readTime = (each: LinkedDeletion | undefined) =>
+    each && timeOfRevision(source.reader, each.leftRevision + 1n, { signal, isExact: true });
+  const [first, last, before] = await Promise.all([
+    readTime(inHistory[0]),
+    readTime(inHistory.at(-1)),
+    findMomentBefore(source, inHistory, { signal }),
+  ]);
   return {
     keys: { ...page, items: page.items.map(({ deleted, from }) => ({ ...describeKey(deleted), from })) },
     time: first && last && { ...last, from: first.from },
-    before: await findMomentBefore(source, inHistory, { signal }),
+    before,
     expired: matching.length - oldestFirst.length,
     remnants: oldestFirst.filter(({ deleted }) => deleted.isRemnant).length,
   };

@@ -118,12 +118,12 @@ async function searchForCommand(
   const keys = rows.flatMap(row => row.keys);
   // The steps take a request to each member, and many lines.
   const needsLog = rows.length === 0 && !hint && !existing && (search.sources[0].history?.since ?? 0n) > 1n;
-  return {
-    ...found,
-    copy: needsLog ? await readLogCopy(source, context) : undefined,
-    before: only && origin && (await findMomentBefore(origin, keys, context)),
-    keyList: await listDeletedKeys(source, search, selection, context),
-  };
+  const [copy, before, keyList] = await Promise.all([
+    needsLog ? readLogCopy(source, context) : undefined,
+    only && origin && findMomentBefore(origin, keys, context),
+    listDeletedKeys(source, search, selection, context),
+  ]);
+  return { ...found, copy, before, keyList };
 }
 
 function parseSelection(
