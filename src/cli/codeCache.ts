@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, dirname, isAbsolute, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { Script } from 'node:vm';
 
 const digestBytes = 32;
@@ -21,6 +21,7 @@ const maxAge = 24 * 3_600_000;
 const writableByOthers = 0o022;
 const anyOfOthers = 0o077;
 const stickyBit = 0o1000;
+const maxLinks = 4;
 
 export interface LoadedBundle<Exports> {
   readonly exports: Exports;
@@ -68,30 +69,38 @@ export function findCacheFolder(): string | undefined {
   }
   try {
     // A missing folder is created in the home, which must be the user's own.
-    const missing = fs.existsSync(base) ? '' : basename(base);
-    const own = fs.realpathSync.native(missing ? dirname(base) : base);
-    if (fs.statSync(own).uid !== process.geteuid()) {
-      return undefined;
-    }
-    const folder = join(own, missing, 'etcdscope', 'code');
-    return isProtected(folder) ? folder : undefined;
+    const existing = fs.existsSync(base) ? base : dirname(base);
+    const folder = join(base, 'etcdscope', 'code');
+    return fs.statSync(existing).uid === process.geteuid() && isProtected(folder) ? folder : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** Returns true if only this user and root can replace a path, or create it. Links count as unprotected. */
-function isProtected(path: string): boolean {
+/**
+ * Returns true if only this user and root can change where a path leads, or create it.
+ * @param links The number of links that have led to the path.
+ */
+function isProtected(path: string, links = 0): boolean {
+  const parent = dirname(path);
   const stats = fs.lstatSync(path, { throwIfNoEntry: false });
-  if (stats) {
-    const isOwn = stats.uid === process.geteuid?.();
-    // In a sticky folder such as /tmp, others can only add their own entries.
-    const isSticky = stats.uid === 0 && (stats.mode & stickyBit) !== 0;
-    if (!stats.isDirectory() || !(isOwn || stats.uid === 0) || ((stats.mode & writableByOthers) !== 0 && !isSticky)) {
-      return false;
-    }
+  if (!stats) {
+    const above = fs.statSync(parent, { throwIfNoEntry: false });
+    return ((above?.mode ?? 0) & writableByOthers) === 0 && isProtected(parent, links);
   }
-  return dirname(path) === path || isProtected(dirname(path));
+  if (stats.uid !== 0 && stats.uid !== process.geteuid?.()) {
+    return false;
+  }
+  if (stats.isSymbolicLink()) {
+    // `resolve` would remove a `..` before the links in front of it are followed.
+    const target = fs.readlinkSync(path);
+    const whole = isAbsolute(target) ? target : `${parent}/${target}`;
+    return links < maxLinks && isProtected(whole.replace(/(?<=.)\/+$/, ''), links + 1) && isProtected(parent, links);
+  }
+  // In a sticky folder such as /tmp, others can only add entries of their own.
+  const isSticky = stats.uid === 0 && (stats.mode & stickyBit) !== 0;
+  const isShared = (stats.mode & writableByOthers) !== 0 && !isSticky;
+  return stats.isDirectory() && !isShared && (parent === path || isProtected(parent, links));
 }
 
 /** Returns undefined if the file is missing, not private, or damaged. */
@@ -123,13 +132,17 @@ function readCache(
 
 function writeCache(file: string, content: Buffer): void {
   const folder = dirname(file);
-  // Several commands can run at once. What a full disk leaves behind is deleted with the old caches.
+  // Several commands can run at once.
   const partial = `${file}.${process.pid}`;
   try {
     fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
     deleteOldCaches(folder);
-    fs.writeFileSync(partial, content, { mode: 0o600, flag: 'wx' });
-    fs.renameSync(partial, file);
+    try {
+      fs.writeFileSync(partial, content, { mode: 0o600, flag: 'wx' });
+      fs.renameSync(partial, file);
+    } finally {
+      fs.rmSync(partial, { force: true });
+    }
   } catch {
     // The home can be read-only or full.
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { loadBundle } from '#cli/codeCache';
 import { ended, startCommandLine } from '#test/support/commandLine';
 import { repositoryRoot } from '#test/support/repositoryRoot';
@@ -78,6 +78,13 @@ describe('the code cache', () => {
       assert.ok(!isCacheUsed());
     });
 
+    it('leaves nothing behind if it cannot be saved', () => {
+      fs.rmSync(cache);
+      fs.mkdirSync(cache);
+      run('old-000').saveCache();
+      assert.equal(fs.readdirSync(folder).length, 2);
+    });
+
     it('displaces the oldest caches, and no other file', () => {
       for (let build = 0; build < 40; build++) {
         run('word', `// ${build}`).saveCache();
@@ -120,6 +127,18 @@ describe('the code cache', () => {
       const base = temporaryFolder();
       fs.chmodSync(base, 0o777);
       assert.deepEqual((await get(base)).caches, []);
+    });
+
+    it('is written behind a link of the user, but not behind one of a different user', async function () {
+      requireRoot(this);
+      const link = join(temporaryFolder(), 'link');
+      for (const owner of [0, nobody]) {
+        const target = temporaryFolder();
+        fs.rmSync(link, { force: true });
+        fs.symlinkSync(relative(dirname(link), target), link);
+        fs.lchownSync(link, owner, owner);
+        assert.equal((await get(link)).caches.length, owner === 0 ? 1 : 0);
+      }
     });
 
     it('is not written into the home of a different user, as under sudo', async function () {
