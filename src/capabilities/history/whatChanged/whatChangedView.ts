@@ -187,9 +187,12 @@ export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
     timeline.omittedLines > 0 && timeline.lines.length < maxLines
       ? ` ${l10n.t('To list more, add {0}.', `--limit ${Math.min(maxLines, timeline.lines.length + timeline.omittedLines)}`)}`
       : '';
-  const effects = timeline.mayHaveAffectedOthers ? ` ${l10n.t('To check all namespaces, add {0}.', '--effects')}` : '';
-  const verdict = { ...view.verdict, detail: `${view.verdict.detail}${effects}${more}` };
-  return { ...view, verdict, sections: view.sections.toSpliced(1, 0, ...offers) };
+  const verdict = { ...view.verdict, detail: `${view.verdict.detail}${more}` };
+  const effects = timeline.mayHaveAffectedOthers && {
+    title: l10n.t('Next Step'),
+    text: [l10n.t('To search the other namespaces for effects of its changes, run this again with {0}.', '--effects')],
+  };
+  return { ...view, verdict, sections: presentItems([effects, ...view.sections.toSpliced(1, 0, ...offers)]) };
 }
 
 /** The headline is the worst problem. */
