@@ -1,5 +1,6 @@
 /** The deleted keys as data for scripts. docs/recovery.md describes the fields. */
 
+import { throwUnless } from '#core/base/errors';
 import type { CallOptions } from '#core/base/keyValue';
 import type { KeyEnd } from '#core/keyspace/deletedKeys';
 import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
@@ -87,8 +88,8 @@ export async function listDeletedKeys(
 }
 
 /**
- * Returns the moment before the first of some keys was deleted; undefined if the history does not have it. Remnants
- * are ignored, because their revisions are compacted.
+ * Returns the moment before the first of some keys was deleted; undefined if the history does not have it, or if
+ * the user may not read their namespaces. Remnants are ignored, because their revisions are compacted.
  * @throws EtcdscopeError what the source throws.
  */
 export async function findMomentBefore(
@@ -97,7 +98,9 @@ export async function findMomentBefore(
   options: CallOptions = {},
 ): Promise<MomentBefore | undefined> {
   const inHistory = keys.filter(({ isRemnant }) => !isRemnant);
-  const revision = await revisionBeforeDeletions(source, inHistory, options);
+  const revision = await revisionBeforeDeletions(source, inHistory, options).catch(
+    error => void throwUnless(error, 'auth.permissionDenied'),
+  );
   return revision === undefined ? undefined : { revision, files: filesOf(source.configuration) };
 }
 
