@@ -161,3 +161,6 @@ export const multiRangeLimits: BatchLimits<{ readonly key: Uint8Array }> = {
   maxSize: maxKeyBytesTogether,
   sizeOf: ({ key }) => key.length,
 };
+
+/** The keys whose values are read in one transaction, if nothing is known about them. They can have 24 MiB. */
+export const keysPerTransaction: BatchLimits<{ readonly key: Uint8Array }> = { ...multiRangeLimits, maxItems: 16 };

@@ -4,11 +4,9 @@
  */
 
 import { emptyBytes, equalBytes, latin1FromBytes } from '../base/bytes';
-import type { BatchLimits } from '../base/collections';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { BatchedReader } from '../keyspace/batchedReader';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { maxKeyBytesTogether } from '../keyspace/keyspaceReader';
 import { readKey } from '../keyspace/readKey';
 
 /** What a key is to become. */
@@ -47,13 +45,6 @@ export interface ChangePlan {
   /** Without it, every write of another client is a conflict. */
   readonly rebase?: ChangeRebase;
 }
-
-/** The keys that are read in one transaction. Together their values can have 24 MiB. */
-export const keysPerTransaction: BatchLimits<DesiredKey> = {
-  maxItems: 16,
-  maxSize: maxKeyBytesTogether,
-  sizeOf: ({ key }) => key.length,
-};
 
 /**
  * Yields each item with the current state of its key; undefined if it does not exist. Reads any number of keys, in

@@ -9,7 +9,7 @@ import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/
 import { yieldIfDue } from '../base/eventLoop';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdReader } from '../etcd/etcdReader';
-import { type KeyspaceReader, multiRangeLimits } from '../keyspace/keyspaceReader';
+import { type KeyspaceReader, keysPerTransaction, multiRangeLimits } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
 import { readPastKeys } from '../keyspace/readKey';
 import { decodeValue } from '../kubernetes/decodeValue';
@@ -17,7 +17,6 @@ import { isBeingDeleted, isJsonObject } from '../kubernetes/json';
 import { describeStoredKey, internalRecords } from '../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import type { AppliedChange } from './applyChanges';
-import { keysPerTransaction } from './changePlan';
 import { type CheckOptions, type ExplainedLoss, lossCauses } from './internal/restoration/lossCauses';
 import type { ValueCodec } from './valueCodec';
 

@@ -10,8 +10,8 @@ import { batchesOf, groupBy } from '../base/collections';
 import { hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdReader } from '../etcd/etcdReader';
+import { keysPerTransaction } from '../keyspace/keyspaceReader';
 import type { KeySample } from '../keyspace/sampleKeys';
-import { keysPerTransaction } from './changePlan';
 
 /** What a key was at a revision. */
 export interface KnownState extends Pick<KeyValue, 'key' | 'modRevision'> {

@@ -6,6 +6,7 @@ import { throwIfAborted } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import { keysPerTransaction } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
 import type { PastKey } from '../keyspace/readKey';
 import { readPastKeys } from '../keyspace/readKey';
@@ -16,7 +17,7 @@ import { decodeValue, decodeValueMetadata } from '../kubernetes/decodeValue';
 import type { JsonObject, JsonValue } from '../kubernetes/json';
 import { isJsonObject, objectAt, textAt } from '../kubernetes/json';
 import type { StoredPlace } from '../kubernetes/registryObjects';
-import { keysPerTransaction, withCurrentStates } from './changePlan';
+import { withCurrentStates } from './changePlan';
 import type { ValueCodec } from './valueCodec';
 
 /** An entry of `metadata.ownerReferences`. */

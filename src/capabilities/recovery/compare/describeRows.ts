@@ -1,7 +1,7 @@
 import { type BatchLimits, batchesOf } from '#core/base/collections';
 import { yieldIfDue } from '#core/base/eventLoop';
+import { keysPerTransaction } from '#core/keyspace/keyspaceReader';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
-import { keysPerTransaction } from '#core/writes/changePlan';
 import { readFormerStates } from '#core/writes/usableStates';
 import type { RunContext } from '../../capability';
 import { describeWrite } from '../../describeWrite';

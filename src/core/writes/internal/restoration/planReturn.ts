@@ -11,10 +11,11 @@ import { batchesOf, getOrCreate } from '../../../base/collections';
 import { prefixRange } from '../../../base/keyRange';
 import type { CallOptions } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
+import { keysPerTransaction } from '../../../keyspace/keyspaceReader';
 import { keyText } from '../../../keyspace/keyText';
 import { groupOfApiVersion, type ObjectName, placesOfKind } from '../../../kubernetes/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '../../../kubernetes/registryObjects';
-import { keysPerTransaction, withCurrentStates } from '../../changePlan';
+import { withCurrentStates } from '../../changePlan';
 import { type ObjectLinks, type OwnerLink, readObjectLinks } from '../../objectLinks';
 import { publishedNames } from '../../returningObject';
 
