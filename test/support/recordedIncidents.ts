@@ -108,7 +108,8 @@ export class WrittenHistory implements WriteHistory {
       .filter(write => write.value() && isInRange(write.key, { key, rangeEnd }))
       .map(write => ({ ...write, value: write.value(), modRevision: write.revision }) as unknown as KeyValue);
     keyValues.sort((a, b) => Buffer.compare(a.key, b.key));
-    return { keyValues: keyValues.slice(0, limit), count: keyValues.length, more: false, revision };
+    const more = limit !== undefined && keyValues.length > limit;
+    return { keyValues: keyValues.slice(0, limit), count: keyValues.length, more, revision };
   }
 
   ranges(requests: readonly RangeRequest[]): Promise<readonly RangeResult[]> {
