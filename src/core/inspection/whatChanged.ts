@@ -70,7 +70,7 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
   const namespace = place?.what === 'namespace' ? place.name : place?.namespace;
   const reads = new TimelineReads(source, options.signal);
   // A node or a webhook can affect every namespace.
-  if (!place || namespace === undefined || !registries.includes(place.registry) || options.within) {
+  if (!place || namespace === undefined || !registries.includes(place.registry)) {
     return (await explain(source, reads, options)).timeline;
   }
   const timeline = options.readsAllNamespaces ? undefined : await explainNearby(source, reads, options, namespace);

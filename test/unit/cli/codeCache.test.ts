@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { loadBundle } from '#cli/codeCache';
@@ -60,6 +61,10 @@ describe('the code cache', () => {
       'its content has changed': () => fs.appendFileSync(cache, Buffer.alloc(8)),
       'it is empty': () => fs.truncateSync(cache),
       'others can write it': () => fs.chmodSync(cache, 0o620),
+      'it is a named pipe': () => {
+        fs.rmSync(cache);
+        execFileSync('mkfifo', ['-m', '600', cache]);
+      },
       'it is a link': () => {
         fs.renameSync(cache, join(folder, 'target'));
         fs.symlinkSync('target', cache);

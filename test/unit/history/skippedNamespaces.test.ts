@@ -3,8 +3,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesFromText, emptyBytes } from '#core/base/bytes';
-import { prefixRange } from '#core/base/keyRange';
+import { bytesFromText } from '#core/base/bytes';
 import { isStoppedController } from '#core/inspection/alarmingChanges';
 import type { ChangeTimeline } from '#core/inspection/changeTimeline';
 import { isCauseRole } from '#core/inspection/internal/whatChanged/causes/assignRoles';
@@ -18,7 +17,6 @@ import { repositoryRoot } from '#test/support/repositoryRoot';
 const folder = join(repositoryRoot, 'test/fixtures/incidents');
 const maxQuestions = 2;
 const registries = ['/registry'];
-const everything = [prefixRange(emptyBytes)];
 
 function conclusionsOf({ problems, lines }: ChangeTimeline) {
   const causes = lines.filter(({ role }) => isCauseRole(role));
@@ -81,11 +79,14 @@ describe('a question about one object @slow', function () {
         const asked = [...problems.slice(0, maxQuestions), ...causes.slice(0, 1).map(({ cause }) => cause)];
         const keys = new Set(asked.map(({ key }) => keyText(key)));
         const scoped: Record<string, unknown> = {};
-        const whole: Record<string, unknown> = {};
+        const whole: Record<string, ReturnType<typeof conclusionsOf>> = {};
         for (const key of keys) {
           const question = { registries, focus: bytesFromText(key) };
-          scoped[key] = conclusionsOf(await whatChanged(source.file, question));
-          whole[key] = conclusionsOf(await whatChanged(source.file, { ...question, within: everything }));
+          const nearby = await whatChanged(source.file, question);
+          whole[key] = conclusionsOf(await whatChanged(source.file, { ...question, readsAllNamespaces: true }));
+          // A healthy object need not name its effects on other namespaces, but then it must offer to search for them.
+          const effects = nearby.mayHaveAffectedOthers && { causes: whole[key].causes };
+          scoped[key] = { ...conclusionsOf(nearby), ...effects };
         }
         assert.deepEqual(scoped, whole);
       } finally {

@@ -20,7 +20,8 @@ describe('files', () => {
     const openers = sources.filter(({ text }) => (text.match(importOfFiles) ?? []).some(line => opener.test(line)));
     assert.deepEqual(
       openers.map(({ name }) => name),
-      [join('core', 'base', 'regularFile.ts')],
+      // The code cache is read before that module is loaded, and has the same precaution.
+      [join('cli', 'codeCache.ts'), join('core', 'base', 'regularFile.ts')],
     );
   });
 
