@@ -48,7 +48,8 @@ describe('the timeline of a rollout that failed', () => {
     await runCommand(page, 'etcd: History…');
     const image = historyRow(page, /deploymentsshop\/web.*image .*web:1\.9\.0-rc1/);
     await image.locator('.fold').click();
-    await historyRow(page, /replicasetsshop\/web-.*new ReplicaSet/).waitFor();
+    // The list has only the rows that are on screen, and the details cover the older ones.
+    await historyRow(page, /podsshop\/web-.*deleted/).waitFor();
     await panel().getByRole('region', { name: 'Details of the write' }).getByText('argocd-controller').waitFor();
     await checkPage('history');
     await panel().getByRole('textbox').fill('argocd image');
