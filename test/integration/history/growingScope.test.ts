@@ -7,6 +7,7 @@ import { gunzipSync } from 'node:zlib';
 import { bytesFromText } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import type { EtcdStore } from '#core/etcd/etcdStore';
+import { hasReliableProgress } from '#core/etcd/internal/watch/watchStream';
 import { openEtcd } from '#core/etcd/openEtcd';
 import type { TimelineOptions } from '#core/inspection/changeTimeline';
 import { TimelineReads } from '#core/inspection/internal/whatChanged/timelineReads';
@@ -19,7 +20,7 @@ import { seededRandom } from '#test/support/seededRandom';
 import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 
-describe('a question whose scope grows', function () {
+describe('a question whose scope grows @newEtcd', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let link: TcpProxy;
@@ -57,6 +58,10 @@ describe('a question whose scope grows', function () {
     const direct = await ask({ focus, readsAllNamespaces: true });
     assert.equal(grown.timeline.readNamespaces, 'all');
     assert.deepEqual(grown.timeline, direct.timeline);
+    // As docs/performance.md says, an older server is asked for the whole history each time.
+    if (!hasReliableProgress((await store.status()).version)) {
+      return;
+    }
     // It has also counted the keys of some ranges, and opened more watches.
     const { bytes } = await ask({});
     assert.ok(grown.bytes < 1.05 * bytes, `${grown.bytes} bytes, and ${bytes} for all changes`);

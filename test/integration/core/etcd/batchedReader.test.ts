@@ -12,7 +12,7 @@ import { seededRandom } from '#test/support/seededRandom';
 const writes = 600;
 const compacted = 100;
 
-describe('reads that are sent in batches', () => {
+describe('reads that are sent in batches @newEtcd', () => {
   let etcd: RunningEtcd;
   let store: EtcdStore;
   const random = seededRandom(145);
