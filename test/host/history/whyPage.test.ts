@@ -23,9 +23,9 @@ describe('the page Why for a healthy object', function () {
 
   it('reads the other namespaces only after a click', async () => {
     await vscode.commands.executeCommand(commands.whyUnhealthy, { connectionId: 'writable', key: bytesFromText(key) });
-    await waitForReportText(/can affect other namespaces, and these were not checked/);
-    const report = JSON.stringify(await reportAfter('Check All Namespaces'));
+    await waitForReportText(/can affect other namespaces, which were not checked/);
+    const report = JSON.stringify(await reportAfter('Check Effects on Other Namespaces'));
     assert.match(report, /All namespaces were read/);
-    assert.doesNotMatch(report, /Check All Namespaces|--effects/);
+    assert.doesNotMatch(report, /Check Effects on Other Namespaces|--effects/);
   });
 });

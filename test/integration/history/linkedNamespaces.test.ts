@@ -92,7 +92,7 @@ describe('a Pod that calls a Service in a different namespace', () => {
 
   it('is not searched from the changed Service, but that is offered', async () => {
     const { stdout } = await runCommandLine(['why', 'svc/db', '-n', 'port-db', `--endpoints=${etcd.endpoints}`]);
-    assert.match(stdout, /were read: port-db, kube-system\. A change of this object can affect other namespaces/);
+    assert.match(stdout, /were read: port-db, kube-system\. A change to this object can affect other namespaces/);
     assert.match(stdout, /^Next Step\n {2}To search the other namespaces .* with --effects\.$/m);
   });
 

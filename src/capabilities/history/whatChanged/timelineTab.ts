@@ -33,7 +33,7 @@ export function timelineReport(timeline: Timeline, medium?: Medium): ReportView<
     title: timeline.focus === undefined ? l10n.t('Why') : view.title,
     facts: [...view.facts, zoneText()],
     verdictActions: presentItems([
-      timeline.mayHaveAffectedOthers && checkAllNamespaces(),
+      timeline.mayHaveAffectedOthers && checkEffects(),
       ...offeredActions([timeline.logCopy, 'fetchLog', l10n.t('Fetch Write-Ahead Log…')]),
     ]),
     sections: tasks.length > 0 ? [...view.sections, { title: l10n.t('More'), tasks }] : view.sections,
@@ -53,8 +53,8 @@ function listActions({ focus, files }: Timeline): readonly ReportAction<Timeline
   return actions;
 }
 
-function checkAllNamespaces(): ReportAction<TimelineButton> {
-  return { id: 'refine', label: l10n.t('Check All Namespaces'), [about]: { effects: true } };
+function checkEffects(): ReportAction<TimelineButton> {
+  return { id: 'refine', label: l10n.t('Check Effects on Other Namespaces'), [about]: { effects: true } };
 }
 
 function showMoreLines(): ReportAction<TimelineButton> {

@@ -190,7 +190,9 @@ export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
   const verdict = { ...view.verdict, detail: `${view.verdict.detail}${more}` };
   const effects = timeline.mayHaveAffectedOthers && {
     title: l10n.t('Next Step'),
-    text: [l10n.t('To search the other namespaces for effects of its changes, run this again with {0}.', '--effects')],
+    text: [
+      l10n.t('To search the other namespaces for effects of a change, run this command again with {0}.', '--effects'),
+    ],
   };
   return { ...view, verdict, sections: presentItems([effects, ...view.sections.toSpliced(1, 0, ...offers)]) };
 }
@@ -388,7 +390,7 @@ function describeReadNamespaces({ readNamespaces, problems, mayHaveAffectedOther
   const names = firstNames(readNamespaces, maxNamedNamespaces, nameText);
   const read = l10n.t('Namespaces that were read: {0}.', names);
   if (mayHaveAffectedOthers) {
-    return [read, l10n.t('A change of this object can affect other namespaces, and these were not checked.')];
+    return [read, l10n.t('A change to this object can affect other namespaces, which were not checked.')];
   }
   const skipped =
     problems.length > 0
@@ -426,7 +428,7 @@ function sentenceOf(timeline: Timeline): string {
     }[timeline.focusState];
   }
   if (focus !== undefined && timeline.problems.length === 0 && lines.some(({ role }) => role === 'likely')) {
-    return l10n.t('{0} is healthy, but a change of it has probably affected other objects', focus);
+    return l10n.t('{0} is healthy, but one of its changes has probably affected other objects', focus);
   }
   if (focus !== undefined && lines.some(({ cause }) => cause.trafficRisk)) {
     return l10n.t('{0} is healthy, but a change can block requests', focus);
