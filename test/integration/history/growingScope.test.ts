@@ -99,4 +99,31 @@ describe('a question whose scope grows @newEtcd', function () {
       assert.deepEqual(await read(growing, undefined), all);
     });
   }
+
+  const pods = [prefixRange(bytesFromText('/registry/pods/'))];
+
+  it('does not see what was written after its first read', async () => {
+    const all = await read(new TimelineReads(store, undefined), undefined);
+    const growing = new TimelineReads(store, undefined);
+    await read(growing, pods);
+    await store.put(bytesFromText('/registry/configmaps/pre/later'), bytesFromText('{}'));
+    assert.deepEqual(await read(growing, undefined), all);
+  });
+
+  it('reads everything again if the first part was too large to keep', async () => {
+    for (let index = 0; index < 35; index++) {
+      await store.put(bytesFromText(`/registry/pods/large/${index}`), new Uint8Array(1024 * 1024));
+    }
+    const growing = new TimelineReads(store, undefined);
+    await read(growing, pods);
+    assert.deepEqual(await read(growing, undefined), await read(new TimelineReads(store, undefined), undefined));
+  });
+
+  it('reports a gap if the history is compacted between two reads', async () => {
+    const growing = new TimelineReads(store, undefined);
+    const within = [prefixRange(bytesFromText('/registry/deployments/'))];
+    const { until } = await growing.readWrites({ within }, () => undefined);
+    await etcd.etcdctl(['compact', String(until - 50n)]);
+    assert.deepEqual(await growing.readWrites({}, () => undefined), { since: until - 50n, until, gap: 'compacted' });
+  });
 });
