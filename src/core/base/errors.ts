@@ -110,6 +110,7 @@ export type ErrorCode =
   | 'input.badTime'
   | 'input.badCondition'
   | 'input.badLease'
+  | 'input.badOption'
   | 'input.cannotWatch'
   | 'input.noEarlierState'
   | 'input.noDiagnostics'

@@ -216,6 +216,7 @@ export interface FactsByCode {
   'edit.invalid': 'column' | 'language' | 'line' | 'problems';
   'input.badTime': 'newest' | 'oldest' | 'time';
   'input.badLease': 'found' | 'meant' | 'name';
+  'input.badOption': 'found' | 'name';
   'input.noDiagnostics': 'reasons';
   'input.notOneObject': 'escaped' | 'found' | 'name';
   'input.wrongSource': 'name' | 'needs';

@@ -64,8 +64,6 @@ export function inputTexts(): ErrorTexts<'input'> {
             return l10n.t('An earlier revision does not change: omit --at, or use etcdscope watch --since.');
           case 'severalTypes':
             return l10n.t('Only one type can be watched at a time, as in get pods --watch.');
-          case 'agent':
-            return l10n.t('Only a terminal can watch a table: omit "watch", and repeat the call later.');
           default:
             return l10n.t(
               'A table can be watched only with the default output and -o wide: for JSON, use etcdscope watch -o jsonl.',
@@ -102,6 +100,42 @@ export function inputTexts(): ErrorTexts<'input'> {
         }
       },
     },
+    'input.badOption': {
+      summary: l10n.t('options that do not fit'),
+      sentence: ({ fact }) => {
+        const name = fact('name') ?? l10n.t('This option');
+        switch (fact('reason')) {
+          case 'conflict':
+            return l10n.t('{0} cannot be combined with {1}.', name, fact('found') ?? '');
+          case 'jsonPath':
+            return l10n.t(
+              "etcdscope does not support the JSONPath '{0}'. It reads fields, indexes, [*], filters and range, as in .items[*].metadata.name. It does not read '..' or lists of names in brackets.",
+              name,
+            );
+          case 'columns':
+            return l10n.t("'{0}' is not a column. Write each one as TITLE:PATH, as in NAME:.metadata.name.", name);
+          case 'field':
+            return l10n.t(
+              "etcdscope does not support the field selector '{0}' for this type. It supports =, == and != with these fields: {1}.",
+              name,
+              fact('found') ?? '',
+            );
+          case 'template':
+            return l10n.t(
+              'A template requires one of the formats jsonpath and custom-columns, and they require a template, as in -o jsonpath={0}. etcdscope does not support Go templates.',
+              '{.metadata.name}',
+            );
+          case 'sortField':
+            return l10n.t("None of the objects has the field '{0}', so they cannot be sorted by it.", name);
+          case 'sortTarget':
+            return l10n.t("Keys cannot be sorted by '{0}'. Choose KEY, VALUE, CREATE, MODIFY or VERSION.", name);
+          case 'tooLarge':
+            return l10n.t('{0} keeps everything in memory, and there is too much. Select fewer keys or objects.', name);
+          default:
+            return l10n.t('{0} requires Kubernetes objects, such as pods -n shop.', name);
+        }
+      },
+    },
     'input.notOneObject': {
       summary: l10n.t('not one object'),
       sentence: ({ fact }) => {
@@ -112,7 +146,7 @@ export function inputTexts(): ErrorTexts<'input'> {
             return l10n.t("Kubernetes has no type of objects for '{0}'. Check its spelling, or use the key.", name);
           case 'syntax':
             return l10n.t(
-              "'{0}' names no Kubernetes objects. Write a key alone, or one type with at most one name: deploy/web -n shop, svc -A.",
+              "'{0}' names no Kubernetes objects. Write a key alone, or a type with an optional name: deploy/web -n shop, svc -A.",
               name,
             );
           case 'namespace':
