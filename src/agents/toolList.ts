@@ -63,7 +63,9 @@ export const maxBytes = 200_000;
  * opened for it, and so are the options that reveal secrets.
  */
 export function agentFields(fields: Readonly<Record<string, InputField>>): readonly (readonly [string, InputField])[] {
-  return Object.entries(fields).filter(([, { type, revealsSecrets }]) => type !== 'file' && !revealsSecrets);
+  return Object.entries(fields).filter(
+    ([, { type, revealsSecrets, isOnlyInTerminal }]) => type !== 'file' && !revealsSecrets && !isOnlyInTerminal,
+  );
 }
 
 const schemaTypes = { count: 'integer', flag: 'boolean', json: 'object', texts: 'array' } as const;
@@ -131,6 +133,6 @@ async function readSchema(choices: readonly CapabilityName[]): Promise<ToolDefin
       page: { type: 'integer', description: 'The page of an answer that was cut, from 1.' },
       maxBytes: { type: 'integer', description: `The size of a page, up to ${maxBytes}. Default: ${usualBytes}.` },
     },
-    required: ['connection', 'what'],
+    required: all.some(({ needs }) => needs === 'diagnostics') ? ['what'] : ['connection', 'what'],
   };
 }

@@ -148,8 +148,12 @@ export interface Capability<
   run(source: Sources[Needs], input: Input, context: RunnerContext): Promise<Result>;
   /** The writers in `src/report/writers` turn this into a file. */
   report(result: Result, medium?: Medium): ReportView<Own>;
+  /** Returns the result with only the first entries of its page, for a report that must fit one screen. */
+  keepFirst?(result: Result, count: number): Result;
   /** Returns true if a pipeline should stop at this result. Without it, the level of the verdict decides. */
   fails?(result: Result): boolean;
+  /** True if a result that does not fail is a success whatever is missing, as a match is for a search. */
+  readonly succeedsWithGaps?: boolean;
   /** The gaps of a source that cannot affect its answer. With any other, the command line ends with 1. */
   readonly ignoredGaps?: readonly SourceGap[];
   /** True if the command line does not compare a large snapshot with its digest for it, and says so. */
@@ -168,6 +172,10 @@ export interface Capability<
   readonly readsDumps?: boolean;
   /** True if its key can also be a type of objects, such as `svc`. */
   readonly takesDirectory?: boolean;
+  /** True if the command line can print the former values of the keys in its `effects`, as etcdctl does. */
+  readonly hasPreviousValues?: boolean;
+  /** True if its report is data or a plan, of which a terminal must not omit rows or columns. */
+  readonly isNeverShortened?: boolean;
   /** True if it can work on a whole namespace, without a name. */
   readonly takesNamespace?: boolean;
   /** True if it names the users of writes from `RunContext.auditLog`. */
@@ -210,6 +218,8 @@ export interface InputField<T = unknown> {
   readonly isRequired?: boolean;
   /** True if it makes the output contain secrets, so that agents must not set it. */
   readonly revealsSecrets?: boolean;
+  /** True if it only affects what a terminal prints or does, so that agents are not offered it. */
+  readonly isOnlyInTerminal?: boolean;
   /** True if a `file` can be `-`, for `RunContext.readPipe`. */
   readonly takesPipe?: boolean;
   /** True if a command line takes it without an option name, in the order of the fields. */
@@ -268,6 +278,10 @@ export const field = {
 
 export function required<F extends InputField>(given: F): F & { readonly isRequired: true } {
   return { ...given, isRequired: true };
+}
+
+export function inTerminal<F extends InputField>(given: F): F {
+  return { ...given, isOnlyInTerminal: true };
 }
 
 export function argument<F extends InputField>(given: F): F {

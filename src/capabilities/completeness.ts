@@ -106,7 +106,10 @@ export class Completeness {
 
 /** Returns the keys that an input is about, by its field `key` or `prefix`; all keys without these. */
 export function rangesOfInput(input: unknown): readonly KeyRange[] {
-  const { key, prefix } = isRecord(input) ? input : {};
+  const { key, prefix, rangeEnd } = isRecord(input) ? input : {};
+  if (typeof key === 'string' && typeof rangeEnd === 'string' && rangeEnd !== '') {
+    return [{ key: prefixRange(prefixFromInput(key)).key, rangeEnd: keyFromInput(rangeEnd) }];
+  }
   return [
     typeof key === 'string' && prefix === undefined
       ? { key: keyFromInput(key) }

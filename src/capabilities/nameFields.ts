@@ -1,6 +1,6 @@
 /** The input fields for names, which `withResolvedName` turns into keys, and for the name of an earlier state. */
 import * as l10n from '@vscode/l10n';
-import { argument, field, type InputField, required } from './capability';
+import { argument, field, type InputField, inTerminal, required } from './capability';
 
 /** Returns the argument of a capability that takes a key, a prefix or the name of an object. */
 export function nameField(naming: NonNullable<InputField['naming']>, description: string): InputField<string> {
@@ -20,6 +20,15 @@ export const prefixOption = () => field.key(l10n.t('Only keys with this prefix, 
 export const namespaceFields = () => ({
   namespace: field.text(l10n.t('The Kubernetes namespace.')),
   allNamespaces: field.flag(l10n.t('All Kubernetes namespaces.')),
+});
+
+/**
+ * What can follow a {@link nameField}. `withResolvedName` decides whether a second word is the name of an object, as in
+ * `pod web`, or the end of a range, as in `k1 k5`.
+ */
+export const rangeFields = (moreDescription: string) => ({
+  more: inTerminal(argument(field.texts(moreDescription))),
+  rangeEnd: inTerminal(field.key(l10n.t('The key before which the range ends; \\x00 for no end.'))),
 });
 
 export const earlierStateFields = () => ({

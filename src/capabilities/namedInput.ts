@@ -81,7 +81,12 @@ async function resolveFields(
   const use = named?.naming;
   // The key of a deletion is optional only because a list of keys can replace it.
   const isRequired = named?.isRequired || use === 'change';
-  const typed = String(input[id] ?? '');
+  const words = [String(input[id] ?? ''), ...((input.more as readonly string[] | undefined) ?? [])];
+  const settled = await resolveWords(capability, source, { id, words, scope }, input, given);
+  if (settled) {
+    return settled;
+  }
+  const typed = words.join(' ');
   const text = [typed, scope].filter(Boolean).join(' ');
   if (!use) {
     return [input, given];
@@ -97,6 +102,51 @@ async function resolveFields(
     return [input, given];
   }
   return replaceName(capability, source, { id, use, isRequired, typed, scope, text }, input, given);
+}
+
+/**
+ * Resolves a range of keys, as in `k1 k5`, and several names, as in `pod a b`. Returns undefined for one name, which
+ * can have two words.
+ */
+async function resolveWords(
+  { input: { fields } }: AnyCapability,
+  source: Source,
+  { id, words, scope }: Pick<GivenName, 'id' | 'scope'> & { readonly words: readonly string[] },
+  input: Input,
+  given: RunContext,
+): Promise<readonly [Input, RunContext] | undefined> {
+  const [first = '', second] = words;
+  const createError = () => new EtcdscopeError('input.notOneObject', { name: words.join(' '), reason: 'syntax' });
+  if (fields.more && input.rangeEnd !== undefined) {
+    if (second !== undefined || scope !== '') {
+      throw createError();
+    }
+    return [input, given];
+  }
+  if (second === undefined) {
+    return undefined;
+  }
+  const { beginsWithType, resolveNameList } = await import('./search/shared/resolveName');
+  const { signal, completeness } = given;
+  if (scope === '' && !(await beginsWithType(source, first, { signal }))) {
+    if (words.length > 2) {
+      throw createError();
+    }
+    return [{ ...input, more: undefined, rangeEnd: second }, given];
+  }
+  if (words.length === 2 && !/[,/]/.test(first)) {
+    return undefined;
+  }
+  if (!fields.selector) {
+    throw createError();
+  }
+  const onMissing = (name: string) => completeness?.omit(l10n.t("'{0}' was not found.", shortened(name)));
+  const named = await resolveNameList(source, words, scope, { signal, onMissing });
+  completeness?.isAbout((named.objects ?? []).map(key => ({ key })));
+  return [
+    { ...input, [id]: keyText(named.key) },
+    { ...given, named },
+  ];
 }
 
 /** @throws EtcdscopeError `input.notOneObject` if the namespace is invalid or is combined with `-A`. */
@@ -118,7 +168,7 @@ async function replaceName(
   given: RunContext,
 ): Promise<readonly [Input, RunContext]> {
   const { id, use, typed, scope, text } = name;
-  const { namespace, allNamespaces: _, ...rest } = input;
+  const { namespace, allNamespaces: _, more: _more, ...rest } = input;
   const refusal = (reason: string) => new EtcdscopeError('input.notOneObject', { name: text, reason });
   if (scope !== '' && (typed === '' || typed !== typed.trim())) {
     throw refusal('syntax');

@@ -11,10 +11,11 @@ import { keyFromInput } from '#report/keyInput';
 import type { Capability, RunContext } from '../capability';
 import { readerAt } from '../keyContent';
 import type { Source } from '../source';
-import { type GetInput, getInput, refusePage, tableRequest } from './getInput';
+import { findOption, type GetInput, getInput, rangeOptions, refuseOptions, refusePage, tableRequest } from './getInput';
 import { streamNames } from './listCapability';
 import { describeAges, describePage, formatObjectTables, objectTablesView } from './objectTablesView';
-import { asKubectl } from './printObjects';
+import { formatObject, printColumns, printDocument, printJsonPath } from './printObjects';
+import { addRangeFields, printRange, printRangeFields, printRangeJson, printRangeNames } from './printRange';
 import {
   lineEndText,
   printed,
@@ -24,84 +25,143 @@ import {
   undecodableText,
   valueView,
 } from './readValue';
+import { collectObjects } from './selectObjects';
 import type { ObjectTables, TableRequest } from './shared/objectTables';
 
 export const getCapability: Capability<'keyspace', GetInput, ReadValue | ObjectTables> = {
   title: l10n.t('Open Key'),
-  description: l10n.t(
-    'Prints the value of a key, an object, or a table of types such as pods,svc or all, as kubectl shows them.',
-  ),
+  description: l10n.t('Prints the values of keys, or objects as kubectl shows them: deploy/web, pods,svc or all.'),
   needs: 'keyspace',
   effect: 'reads',
+  isNeverShortened: true,
   skipsDigest: true,
-  checkedStreams: ['json', 'yaml', 'record'],
+  checkedStreams: ['json', 'yaml', 'record', 'etcdctl-json'],
   // A key that the log has is current, and a missing one is an error.
   ignoredGaps: ['startsLate'],
   input: getInput,
   run: async (source, input, context) => {
-    refuseWatch(input, context);
+    refuseWatch(input);
+    refuseOptions(input, [...rangeOptions, 'template'], l10n.t('A report'));
     const { named } = context;
     if (named?.kind !== 'directory') {
       return readNamedValue(source, input, context);
     }
     context.completeness?.isAbout((named.directories ?? [named.key]).map(prefixRange));
     // People share reports. The streams print what kubectl prints.
-    return readTables(source, { ...tableRequest(input, named), hidesSecrets: true }, context);
+    return readTables(source, { ...tableRequest(input, named), hidesSecrets: true }, input, context);
   },
   report: result => ('tables' in result ? objectTablesView(result) : valueView(result)),
   takesDirectory: true,
   preferredStream: 'value',
   streams: {
-    async *value(source, input, context) {
-      if (context.named?.kind === 'directory' || input.watch) {
-        yield* streamTables('narrow', source, input, context);
-        return;
-      }
-      const read = await readNamedValue(source, input, context);
-      yield printed(read, read.text);
-      if (read.content.format === 'kubernetes-compressed') {
-        context.completeness?.omit(compressedObjectText());
-      }
-      if (read.isUndecodable) {
-        context.warn?.(undecodableText());
-      }
-      if (isLineWithEnd(read.content)) {
-        context.warn?.(lineEndText(read.content));
-      }
+    value: printValue,
+    wide: (source, input, context) => {
+      refuseOptions(input, [...rangeOptions, 'template'], '-o wide');
+      return streamTables('wide', source, input, context);
     },
-    wide: (...given) => streamTables('wide', ...given),
-    yaml: withoutWatch(asKubectl('yaml')),
-    json: withoutWatch(asKubectl('json')),
-    record: withoutWatch(async function* (...given) {
+    yaml: forObjects('yaml', (...given) => printDocument('yaml', ...given)),
+    json: (source, input, context) =>
+      isRange(input) ? printEtcdctlJson(source, input, context) : printJson(source, input, context),
+    record: forObjects('record', async function* (...given) {
       yield recordJson(await readNamedValue(...given));
     }),
-    raw: withoutWatch(async function* (...given) {
+    raw: forObjects('raw', async function* (...given) {
       yield (await readNamedValue(...given)).keyValue.value;
     }),
-    name: withoutWatch(names),
+    name: (source, input, context) =>
+      isRange(input) ? printRangeNames(source, input, context) : forObjects('name', names)(source, input, context),
+    jsonpath: forObjects('jsonpath', printJsonPath, { hasTemplate: true }),
+    'custom-columns': forObjects('custom-columns', printColumns, { hasTemplate: true }),
+    'etcdctl-json': printEtcdctlJson,
+    fields: printRangeFields,
   },
 };
 
+function isRange(input: GetInput): boolean {
+  return findOption(input, rangeOptions) !== undefined;
+}
+
+/** Prints what fits the input: the keys of a range, a table, or one value. */
+async function* printValue(source: Source, input: GetInput, context: RunContext): AsyncGenerator<string | Uint8Array> {
+  if (input.template !== undefined) {
+    throw new EtcdscopeError('input.badOption', { reason: 'template' });
+  }
+  if (isRange(input)) {
+    yield* printRange(source, input, context);
+    return;
+  }
+  if (context.named?.kind === 'directory' || input.watch || input.noHeaders || input.showLabels) {
+    yield* streamTables('narrow', source, input, context);
+    return;
+  }
+  const read = await readNamedValue(source, input, context);
+  yield printed(read, read.text);
+  if (read.content.format === 'kubernetes-compressed') {
+    context.completeness?.omit(compressedObjectText());
+  }
+  if (read.isUndecodable) {
+    context.warn?.(undecodableText());
+  }
+  if (isLineWithEnd(read.content)) {
+    context.warn?.(lineEndText(read.content));
+  }
+}
+
+function printJson(source: Source, input: GetInput, context: RunContext): AsyncIterable<string | Uint8Array> {
+  return forObjects('json', (...given) => printDocument('json', ...given))(source, input, context);
+}
+
+/** Prints what `etcdctl get -w json` prints. For one key, it has always had the fields of `-o json`, so those stay. */
+async function* printEtcdctlJson(
+  source: Source,
+  input: GetInput,
+  context: RunContext,
+): AsyncGenerator<string | Uint8Array> {
+  if (isRange(input)) {
+    yield* printRangeJson(source, input, context);
+  } else if (context.named?.kind === 'directory') {
+    yield* printJson(source, input, context);
+  } else {
+    refuseWatch(input);
+    const read = await readNamedValue(source, input, context);
+    yield addRangeFields(formatObject('json', read, input, context), read);
+  }
+}
+
 /** @throws EtcdscopeError `input.cannotWatch`, because only the table of kubectl has a line for each change. */
-function refuseWatch({ watch }: GetInput, { conceal }: RunContext): void {
+function refuseWatch({ watch }: GetInput): void {
   if (watch) {
-    throw new EtcdscopeError('input.cannotWatch', { reason: conceal ? 'agent' : 'format' });
+    throw new EtcdscopeError('input.cannotWatch', { reason: 'format' });
   }
 }
 
 type Stream = (source: Source, input: GetInput, context: RunContext) => AsyncIterable<string | Uint8Array>;
 
-function withoutWatch(stream: Stream): Stream {
+/** Returns a stream that refuses the options of ranges and of tables. */
+function forObjects(format: string, stream: Stream, { hasTemplate = false } = {}): Stream {
   return (source, input, context) => {
-    refuseWatch(input, context);
+    refuseWatch(input);
+    refuseOptions(input, [...rangeOptions, 'showLabels'], `-o ${format}`);
+    if (hasTemplate !== (input.template !== undefined)) {
+      throw new EtcdscopeError('input.badOption', { reason: 'template' });
+    }
     return stream(source, input, context);
   };
 }
 
 /** Loads the columns of all kinds only now, because the `get` of a single value needs none of them. */
-async function readTables(source: Source, request: TableRequest, context: RunContext): Promise<ObjectTables> {
+async function readTables(
+  source: Source,
+  request: TableRequest,
+  input: GetInput,
+  context: RunContext,
+): Promise<ObjectTables> {
   const { readObjectTables } = await import('./shared/objectTables');
-  return readObjectTables(source, request, context);
+  const { named } = context;
+  // Otherwise, the table reads only the fields of its columns, which is several times faster.
+  const needsWholeObjects = named?.kind === 'directory' && (named.objects || input.fieldSelector || input.sortBy);
+  const selected = needsWholeObjects ? await collectObjects(source, named, input, context) : undefined;
+  return readObjectTables(source, { ...request, selected }, context);
 }
 
 /** Yields what kubectl prints for types, or for one object. */
@@ -112,17 +172,27 @@ async function* streamTables(
   context: RunContext,
 ): AsyncGenerator<string> {
   const { named } = context;
-  const request = { ...(named?.kind === 'directory' ? tableRequest(input, named) : rowRequest(source, input)), width };
+  const { noHeaders, showLabels } = input;
+  const scope = named?.kind === 'directory' ? tableRequest(input, named) : rowRequest(source, input);
+  const request = { ...scope, width, noHeaders, showLabels };
   const throwIfMissing = () => request.key && readNamedValue(source, input, context);
   if (input.watch) {
     refusePage(input);
+    refuseOptions(input, ['fieldSelector', 'sortBy'], '--watch');
+    if (named?.objects) {
+      throw new EtcdscopeError('input.badOption', {
+        reason: 'conflict',
+        name: '--watch',
+        found: l10n.t('several names'),
+      });
+    }
     await throwIfMissing();
     // It needs the texts of all errors, which would slow every other `get` down.
     const { watchObjectTable } = await import('./watchObjectTable');
     yield* watchObjectTable(source, request, context);
     return;
   }
-  const result = await readTables(source, request, context);
+  const result = await readTables(source, request, input, context);
   if (result.tables.every(({ total }) => total === 0)) {
     await throwIfMissing();
     context.warn?.(l10n.t('No objects were found.'));
@@ -133,7 +203,7 @@ async function* streamTables(
     context.warn?.(note);
   }
   notePage(result, input, context);
-  yield* formatObjectTables(result);
+  yield* formatObjectTables(result, request);
 }
 
 /** Says which rows a stream has printed. A page that the user has asked for is not a gap of the answer. */
@@ -151,12 +221,12 @@ function notePage(result: ObjectTables, { limit, skip }: GetInput, { warn, compl
  * Returns the request for a table with the one object that the input names.
  * @throws EtcdscopeError `input.notOneObject`.
  */
-function rowRequest({ etcdPrefixes }: Source, { key: name, at, selector }: GetInput): TableRequest {
+function rowRequest({ etcdPrefixes }: Source, { key: name, at, selector, fieldSelector }: GetInput): TableRequest {
   const key = keyFromInput(name);
   if (describeRegistryKey(key, etcdPrefixes)?.name === undefined) {
     throw new EtcdscopeError('input.notOneObject', { name, reason: 'table' });
   }
-  if (selector !== undefined) {
+  if ((selector ?? fieldSelector) !== undefined) {
     throw new EtcdscopeError('input.notOneObject', { name, reason: 'selector' });
   }
   return { directories: [keyFromInput(name.slice(0, name.lastIndexOf('/') + 1))], key, at };
@@ -170,9 +240,9 @@ async function* names(source: Source, input: GetInput, context: RunContext): Asy
   }
   refusePage(input);
   const request = tableRequest(input, context.named);
-  if (request.selector) {
+  if (request.selector || input.fieldSelector || input.sortBy || context.named.objects) {
     // A script could delete what it gets, so an object with unknown labels is omitted.
-    const result = await readTables(source, request, context);
+    const result = await readTables(source, request, input, context);
     notePage(result, input, context);
     for (const { rows } of result.tables) {
       yield rows.map(({ key, health }) => (health === 'unreadable' ? '' : `${key}\n`)).join('');

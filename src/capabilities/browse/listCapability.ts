@@ -15,6 +15,7 @@ import { keyFromInput, noKeysText, prefixFromInput } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
+import { keyWord } from '../commandText';
 import { atField, delimiterField, namedReader, zeroDelimitedText } from '../keyContent';
 import { createLeaseTest, leaseSelectionField, selectByLease } from '../leaseSelection';
 import { collectPage, defaultLimit, headlineWithPage, limitField } from '../listed';
@@ -64,9 +65,10 @@ function chooseLevel({ configuration, reader }: Source, input: Input, { named }:
 
 export const listCapability: Capability<'keyspace', Input, Listing> = {
   title: l10n.t('List Keys'),
-  description: l10n.t('Lists the keys and directories below a prefix, with the number of keys in each.'),
+  description: l10n.t('Lists the keys and directories below a prefix.'),
   needs: 'keyspace',
   effect: 'reads',
+  isNeverShortened: true,
   skipsDigest: true,
   input,
   run: async (source, input, context) => {
@@ -208,7 +210,7 @@ async function* listSelectedPages(source: Source, reader: KeyspaceReader, input:
 }
 
 function moreKeysText(next: Uint8Array): string {
-  return l10n.t("There are more keys than the limit. For the next ones, start at '{0}'.", keyText(next));
+  return l10n.t('There are more keys than the limit. For the next ones, add --start {0}', keyWord(next));
 }
 
 function linesOf(keys: readonly Uint8Array[]): string {

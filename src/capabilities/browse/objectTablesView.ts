@@ -6,15 +6,16 @@ import { pageText } from '../listed';
 import { sourceHeader } from '../sourceFacts';
 import { utcTimeText } from '../timeSpanTexts';
 import { AlignedLines } from './alignedLines';
-import type { ObjectTable, ObjectTables } from './shared/objectTables';
+import type { ObjectTable, ObjectTables, TableRequest } from './shared/objectTables';
 
 /** Yields the text that kubectl prints. */
-export function* formatObjectTables({ tables }: ObjectTables): Generator<string> {
+export function* formatObjectTables({ tables }: ObjectTables, { noHeaders }: TableRequest): Generator<string> {
   for (const [index, { head, rows }] of tables.filter(table => table.rows.length > 0).entries()) {
-    if (index > 0) {
+    if (index > 0 && !noHeaders) {
       yield '\n';
     }
-    yield* new AlignedLines().format([head, ...rows.map(({ cells }) => cells)]);
+    const lines = rows.map(({ cells }) => cells);
+    yield* new AlignedLines().format(noHeaders ? lines : [head, ...lines]);
   }
 }
 

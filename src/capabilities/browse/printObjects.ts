@@ -1,52 +1,53 @@
 /** Prints objects in the formats of kubectl, other than its table. */
 
 import * as l10n from '@vscode/l10n';
-import { walkValues } from '#core/keyspace/walkValues';
+import { bytesFromText } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { copiedText } from '#core/base/memory';
+import { visibleText } from '#core/base/visibleText';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import type { JsonValue } from '#core/kubernetes/json';
 import { isJsonObject, objectAt } from '#core/kubernetes/json';
-import { matchesSelector } from '#core/kubernetes/labelSelectors';
+import { compileColumns, compileTemplate } from '#core/kubernetes/outputTemplates';
 import { renderJson } from '#core/kubernetes/renderValue';
 import { compressedObjectsText, compressedObjectText } from '#report/compressedTexts';
 import { keysText } from '#report/messageText';
 import { jsonLine } from '#report/writers/dataFormats';
 import type { RunContext } from '../capability';
-import { readerAt } from '../keyContent';
 import type { Named } from '../search/shared/resolveName';
 import type { Source } from '../source';
-import { type GetInput, refusePage, tableRequest } from './getInput';
+import { AlignedLines } from './alignedLines';
+import { type GetInput, refusePage } from './getInput';
+import { HeldSize } from './heldSize';
 import { printed, type ReadValue, readNamedValue, readValue, recordJson, yamlOf } from './readValue';
+import { selectObjects } from './selectObjects';
 
 type KubectlFormat = 'json' | 'yaml';
 
-/** Returns the stream that prints an object, or a `List` of all objects of a type. */
-export function asKubectl(format: KubectlFormat) {
-  return (source: Source, input: GetInput, context: RunContext): AsyncGenerator<string> =>
-    context.named?.kind === 'directory'
-      ? streamList(format, source, context.named, input, context)
-      : streamObject(format, source, input, context);
-}
-
-async function* streamObject(
+/** Prints an object, or a `List` of objects. */
+export async function* printDocument(
   format: KubectlFormat,
   source: Source,
   input: GetInput,
   context: RunContext,
 ): AsyncGenerator<string> {
-  yield formatObject(format, await readNamedValue(source, input, context), input, context);
+  if (context.named?.kind === 'directory') {
+    yield* streamList(format, source, context.named, input, context);
+  } else {
+    yield formatObject(format, await readNamedValue(source, input, context), input, context);
+  }
 }
 
-function formatObject(format: KubectlFormat, read: ReadValue, input: GetInput, context: RunContext): string {
-  const { content, keyValue, isObject } = read;
+export function formatObject(format: KubectlFormat, read: ReadValue, input: GetInput, context: RunContext): string {
+  const { content } = read;
   if (content.problem && format === 'json' && !isEncryptedAtRest(content.value)) {
     context.completeness?.omit(l10n.t('A part of the value cannot be decoded.'));
   }
   if (content.format === 'kubernetes-compressed') {
     context.completeness?.omit(compressedObjectText());
   }
-  // The API server adds this field when it reads an object.
-  const metadata = { ...objectAt(content.object, 'metadata'), resourceVersion: String(keyValue.modRevision) };
-  const shown =
-    isObject && isJsonObject(content.object) ? { ...content, object: { ...content.object, metadata } } : content;
+  const shown = withResourceVersion(read);
   if (format === 'yaml') {
     return printed(read, yamlOf(shown, input));
   }
@@ -54,37 +55,33 @@ function formatObject(format: KubectlFormat, read: ReadValue, input: GetInput, c
   return printed(read, content.object === undefined ? recordJson(read) : renderJson(shown, { hideManagedFields }));
 }
 
-async function* streamList(
-  format: KubectlFormat,
+/** The API server adds this field when it reads an object. */
+function withResourceVersion({ content, keyValue, isObject }: ReadValue): DecodedValue {
+  if (!isObject || !isJsonObject(content.object)) {
+    return content;
+  }
+  const metadata = { ...objectAt(content.object, 'metadata'), resourceVersion: String(keyValue.modRevision) };
+  return { ...content, object: { ...content.object, metadata } };
+}
+
+/** Yields the selected objects that can be decoded, and reports the others as gaps. */
+async function* readObjects(
   source: Source,
   named: Named,
   input: GetInput,
   context: RunContext,
-): AsyncGenerator<string> {
+): AsyncGenerator<ReadValue> {
   refusePage(input);
-  const reader = await readerAt(source.reader, input.at, context);
-  const { directories, selector } = tableRequest(input, named);
-  const isJson = format === 'json';
-  let count = 0;
   let omitted = 0;
   let compressed = 0;
-  yield isJson ? '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [' : 'apiVersion: v1\nkind: List\nitems:';
-  for await (const { keyValues, revision } of walkValues(reader, directories, { signal: context.signal })) {
-    for (const stored of keyValues) {
-      const read = await readValue(source, stored, revision, input, context);
-      if (read.content.format === 'kubernetes-compressed') {
-        compressed++;
-        continue;
-      }
-      if (read.content.object === undefined) {
-        omitted++;
-        continue;
-      }
-      if (!matchesSelector(selector, objectAt(read.content.object, 'metadata', 'labels'))) {
-        continue;
-      }
-      yield formatListItem(format, formatObject(format, read, input, context), count);
-      count++;
+  for await (const { stored, revision } of selectObjects(source, named, input, context)) {
+    const read = await readValue(source, stored, revision, input, context);
+    if (read.content.format === 'kubernetes-compressed') {
+      compressed++;
+    } else if (read.content.object === undefined) {
+      omitted++;
+    } else {
+      yield read;
     }
   }
   if (compressed > 0) {
@@ -95,7 +92,26 @@ async function* streamList(
       l10n.t('Not listed, because they are corrupted, or require --encryption-configuration: {0}.', keysText(omitted)),
     );
   }
-  yield formatListEnd(format, count, context.completeness?.sentences ?? []);
+}
+
+async function* streamList(
+  format: KubectlFormat,
+  source: Source,
+  named: Named,
+  input: GetInput,
+  context: RunContext,
+): AsyncGenerator<string> {
+  // The start waits for the first object, so that a wrong option prints nothing but its error.
+  const start =
+    format === 'json'
+      ? '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": ['
+      : 'apiVersion: v1\nkind: List\nitems:';
+  let count = 0;
+  for await (const read of readObjects(source, named, input, context)) {
+    yield (count === 0 ? start : '') + formatListItem(format, formatObject(format, read, input, context), count);
+    count++;
+  }
+  yield (count === 0 ? start : '') + formatListEnd(format, count, context.completeness?.sentences ?? []);
 }
 
 function formatListItem(format: KubectlFormat, text: string, index: number): string {
@@ -112,4 +128,53 @@ function formatListEnd(format: KubectlFormat, count: number, gaps: readonly stri
   }
   const incomplete = gaps.length > 0 ? `,\n  "incomplete": ${jsonLine(gaps).trim()}` : '';
   return `\n  ]${incomplete}\n}\n`;
+}
+
+/** Yields the one value or the objects that the input names, as data for a template. */
+async function* readTemplateData(source: Source, input: GetInput, context: RunContext, format: string) {
+  const { named, completeness } = context;
+  const isList = named?.kind === 'directory';
+  const reads = isList ? readObjects(source, named, input, context) : [await readNamedValue(source, input, context)];
+  for await (const read of reads) {
+    const { object, problem } = withResourceVersion(read);
+    if (object === undefined) {
+      // This explains a value that is encrypted.
+      printed(read, '');
+      throw new EtcdscopeError('input.badOption', { name: `-o ${format}` });
+    }
+    if (problem) {
+      completeness?.omit(l10n.t('A part of the value cannot be decoded.'));
+    }
+    yield { object, stored: read.keyValue };
+  }
+}
+
+/** Prints the template of `-o jsonpath`. @throws EtcdscopeError `input.badOption`. */
+export async function* printJsonPath(source: Source, input: GetInput, context: RunContext): AsyncGenerator<string> {
+  const { template = '' } = input;
+  const print = compileTemplate(template);
+  const size = new HeldSize('-o jsonpath');
+  const items: JsonValue[] = [];
+  for await (const { object, stored } of readTemplateData(source, input, context, 'jsonpath')) {
+    size.add(stored);
+    items.push(object);
+  }
+  // kubectl fails for this, and scripts that pick the first Pod rely on that.
+  if (items.length === 0 && /\.items\[-?\d+\]/.test(template)) {
+    context.completeness?.omit(l10n.t('No objects were found.'));
+  }
+  yield print(context.named?.kind === 'directory' ? { apiVersion: 'v1', kind: 'List', items } : (items[0] ?? null));
+}
+
+/** Prints the table of `-o custom-columns`. @throws EtcdscopeError `input.badOption`. */
+export async function* printColumns(source: Source, input: GetInput, context: RunContext): AsyncGenerator<string> {
+  const columns = compileColumns(input.template ?? '');
+  const size = new HeldSize('-o custom-columns');
+  const rows = input.noHeaders ? [] : [columns.map(({ title }) => title)];
+  for await (const { object, stored } of readTemplateData(source, input, context, 'custom-columns')) {
+    const cells = columns.map(({ format }) => copiedText(visibleText(format(object))));
+    size.add({ ...stored, value: bytesFromText(cells.join('')) });
+    rows.push(cells);
+  }
+  yield* new AlignedLines().format(rows);
 }

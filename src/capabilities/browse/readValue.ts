@@ -49,7 +49,7 @@ export async function readNamedValue(source: Source, input: GetInput, context: R
   if (context.named?.kind === 'directory') {
     throw new EtcdscopeError('input.notOneObject', { name: input.key, reason: 'directory' });
   }
-  if (input.selector !== undefined) {
+  if ((input.selector ?? input.fieldSelector) !== undefined) {
     throw new EtcdscopeError('input.notOneObject', { name: input.key, reason: 'selector' });
   }
   const key = keyFromInput(input.key);

@@ -57,7 +57,9 @@ export async function* watchObjectTable(
     maxRows: maxTableRows,
     summarize: async stored => {
       const object = await objectRows.summarize(stored);
-      return isSelected(object, request) ? { ...object, labels: undefined } : undefined;
+      return isSelected(object, request)
+        ? { ...object, labels: request.showLabels ? object.labels : undefined }
+        : undefined;
     },
   });
   const lines = new AlignedLines();
@@ -79,11 +81,12 @@ export async function* watchObjectTable(
       columns ??= arrangeColumns(
         objectRows,
         objects.some(({ namespace }) => namespace !== ''),
+        request,
       );
       const { head, formatCells } = columns;
       const now = Date.now();
       const rows = objects.map(object => formatCells(object, now));
-      yield* lines.format(isFirst ? [head, ...rows] : rows);
+      yield* lines.format(isFirst && !request.noHeaders ? [head, ...rows] : rows);
     }
     notices.update(live, objects);
   }

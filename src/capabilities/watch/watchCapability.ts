@@ -13,13 +13,13 @@ import { buildTable, type TableColumn } from '#report/buildTable';
 import { writerWords } from '#report/changeWords';
 import { errorSentence } from '#report/errors/errorSentences';
 import { partsText } from '#report/errors/errorSubject';
-import { noKeysText, prefixFromInput } from '#report/keyInput';
+import { keyFromInput, noKeysText, prefixFromInput } from '#report/keyInput';
 import { numberText, numberTexts, shortened } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
 import { jsonLine } from '#report/writers/dataFormats';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
 import { collectPage, headlineWithPage, type Listed, limitField, pageText } from '../listed';
-import { namespaceFields, prefixField } from '../nameFields';
+import { namespaceFields, prefixField, rangeFields } from '../nameFields';
 import { resolveRevision } from '../resolveRevision';
 import type { ClusterSource } from '../source';
 import { describeEvent, type Write, type WriteOptions, writeWords } from './describeEvent';
@@ -30,6 +30,7 @@ const seconds: Shape<number> = (value): value is number => count(value) && value
 
 const input = inputOf({
   prefix: prefixField('watch'),
+  ...rangeFields(l10n.t('The name of an object after its type. Or the key before which a range of keys ends.')),
   ...namespaceFields(),
   since: field.text(l10n.t('Begins after a revision, or at a time: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
   seconds: field.count(
@@ -73,13 +74,12 @@ async function* watch(
   throwIfAborted(context.signal);
   const { store, configuration } = source;
   const key = prefixFromInput(input.prefix ?? '');
-  const range = context.named?.kind === 'object' ? { key } : prefixRange(key);
+  const range = chooseRange(key, input, context);
   const ranges = await findPermittedRanges(source, range, context);
-  if (key.length > 0) {
+  if (key.length > 0 && !input.rangeEnd) {
     await warnIfEmpty(store, key, range, context);
   }
-  const since =
-    input.since === undefined ? undefined : (await resolveRevision(store, input.since, context.signal)).revision;
+  const since = await resolveStart(store, input, context);
   const newest = store.history.known?.revision ?? 0n;
   // The user may be permitted to read only these ranges.
   const readRevision = async () => (await store.range({ ...(ranges[0] ?? range), countOnly: true }, context)).revision;
@@ -98,8 +98,8 @@ async function* watch(
       previous: true,
       isVerified: true,
       signal,
-      ...(since && { startRevision: since + 1n }),
-      ...(since && timer && { silentMilliseconds: replaySilence }),
+      ...(since !== undefined && { startRevision: since + 1n }),
+      ...(since !== undefined && timer && { silentMilliseconds: replaySilence }),
     };
     const watches = ranges.map(each => watchAcrossGaps(store, { ...each, ...options }, onGap));
     for await (const { index, item: updates } of interleave(watches)) {
@@ -121,6 +121,22 @@ async function* watch(
     clearTimeout(timer);
     ended.abort();
   }
+}
+
+function chooseRange(key: Uint8Array, { rangeEnd }: Input, { named }: RunContext): KeyRange {
+  if (rangeEnd) {
+    return { key: prefixRange(key).key, rangeEnd: keyFromInput(rangeEnd) };
+  }
+  return named?.kind === 'object' ? { key } : prefixRange(key);
+}
+
+/** Returns the revision after which the watch begins; undefined for the present. */
+async function resolveStart(store: ClusterSource['store'], { since }: Input, { signal }: RunContext) {
+  if (since === undefined) {
+    return undefined;
+  }
+  // `--rev 1` of etcdctl begins after this revision, which no keyspace has.
+  return since === '0' ? 0n : (await resolveRevision(store, since, signal)).revision;
 }
 
 /** Continues at the oldest revision if the next one was compacted while the watch was interrupted. */
@@ -239,6 +255,7 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
   description: l10n.t('Lists writes as they happen, with who wrote and what changed.'),
   needs: 'cluster',
   effect: 'reads',
+  isNeverShortened: true,
   input,
   run: async (source, { seconds = defaultSeconds, ...input }, context) => {
     let isInterrupted = true;

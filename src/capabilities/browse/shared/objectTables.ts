@@ -2,8 +2,11 @@
 
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
+import { startsWithBytes } from '#core/base/bytes';
 import { getOrCreate, presentItems } from '#core/base/collections';
 import { nextKey, prefixRange } from '#core/base/keyRange';
+import type { KeyValue } from '#core/base/keyValue';
+import { visibleText } from '#core/base/visibleText';
 import type { ObjectCells } from '#core/inspection/objectCells';
 import { mapValuePages, type ValueWork } from '#core/inspection/valueMapper';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
@@ -67,6 +70,10 @@ export interface TableRequest extends Page {
   readonly at?: string | undefined;
   /** From `parseLabelSelector`. */
   readonly selector?: JsonObject | undefined;
+  /** The objects in the order of their rows, if they have already been read. */
+  readonly selected?: readonly { readonly stored: KeyValue; readonly revision: bigint }[] | undefined;
+  readonly showLabels?: boolean | undefined;
+  readonly noHeaders?: boolean | undefined;
 }
 
 /** Kubernetes supports 150,000 Pods. */
@@ -134,10 +141,15 @@ export function noteOmissions({ unreadable, compressed, misplaced }: UnreadObjec
 export function openRequestedRows(
   reader: KeyspaceReader,
   directory: Uint8Array,
-  { directories, selector, width = 'narrow', hidesSecrets }: TableRequest,
+  { directories, selector, width = 'narrow', hidesSecrets, showLabels = false }: TableRequest,
   context: RunContext,
 ): Promise<ObjectRows> {
-  const options = { width, withLabels: selector !== undefined, namesKind: directories.length > 1, hidesSecrets };
+  const options = {
+    width,
+    withLabels: showLabels || selector !== undefined,
+    namesKind: directories.length > 1,
+    hidesSecrets,
+  };
   return openObjectRows(reader, directory, context, options);
 }
 
@@ -158,17 +170,29 @@ export interface ArrangedColumns {
   formatCells(object: ObjectCells, now: number): readonly string[];
 }
 
-export function arrangeColumns({ columns, hidesName }: ObjectRows, hasNamespaces: boolean): ArrangedColumns {
+export function arrangeColumns(
+  { columns, hidesName }: ObjectRows,
+  hasNamespaces: boolean,
+  { showLabels = false }: TableRequest,
+): ArrangedColumns {
   const arrange = (namespace: string, name: string, others: readonly string[]) =>
     presentItems([hasNamespaces && namespace, !hidesName && name, ...others]);
   const titles = columns.map(({ title }) => title);
   return {
-    head: arrange('NAMESPACE', 'NAME', titles),
-    formatCells: ({ namespace, name, cells }, now) => {
+    head: arrange('NAMESPACE', 'NAME', showLabels ? [...titles, 'LABELS'] : titles),
+    formatCells: ({ namespace, name, cells, labels }, now) => {
       const texts = cells.map(cell => cellText(cell, now));
-      return arrange(namespace, name, texts);
+      return arrange(namespace, name, showLabels ? [...texts, formatLabels(labels)] : texts);
     },
   };
+}
+
+function formatLabels(labels: JsonObject | undefined): string {
+  if (!labels) {
+    return '<unknown>';
+  }
+  const pairs = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
+  return visibleText(pairs.sort().join(',')) || '<none>';
 }
 
 /**
@@ -215,7 +239,7 @@ class TableReading {
 
   async readTable(directory: Uint8Array): Promise<ObjectTable> {
     const objectRows = await openRequestedRows(this.reader, directory, this.request, this.context);
-    const { formatCells } = arrangeColumns(objectRows, true);
+    const { formatCells } = arrangeColumns(objectRows, true, this.request);
     const texts = new SharedTexts();
     const rows: ObjectRow[] = [];
     const selectedBefore = this.selected;
@@ -228,7 +252,7 @@ class TableReading {
       rows.push({ key: keyText(key), cells, health: object.health });
     });
     const shown = hasNamespaces ? rows : rows.map(row => ({ ...row, cells: row.cells.slice(1) }));
-    const { head } = arrangeColumns(objectRows, hasNamespaces);
+    const { head } = arrangeColumns(objectRows, hasNamespaces, this.request);
     return {
       directory,
       resource: objectRows.resource,
@@ -244,20 +268,32 @@ class TableReading {
     objectRows: ObjectRows,
     take: (key: Uint8Array, object: ObjectCells) => void,
   ): Promise<void> {
+    const add = (key: Uint8Array, object: ObjectCells) => {
+      this.unread.add(object);
+      if (!isSelected(object, this.request)) {
+        return;
+      }
+      this.countsByHealth[object.health] = (this.countsByHealth[object.health] ?? 0) + 1;
+      if (this.isOnPage(this.selected++)) {
+        take(key, object);
+      }
+    };
+    if (this.request.selected) {
+      for (const { stored, revision } of this.request.selected) {
+        if (startsWithBytes(stored.key, directory)) {
+          this.revision = revision;
+          add(stored.key, await objectRows.summarize(stored));
+        }
+      }
+      return;
+    }
     const span = requestedSpan(directory, this.request);
     const options = { signal: this.context.signal, sharesMemory: true, freesValues: true, wholePages: true };
     const pages = walkSpans(this.reader, [span], options);
     for await (const { page, keys, results } of mapValuePages(pages, this.chooseWork(objectRows))) {
       this.revision = page.revision;
       for (const [index, object] of results.entries()) {
-        this.unread.add(object);
-        if (!isSelected(object, this.request)) {
-          continue;
-        }
-        this.countsByHealth[object.health] = (this.countsByHealth[object.health] ?? 0) + 1;
-        if (this.isOnPage(this.selected++)) {
-          take(keys[index] as Uint8Array, object);
-        }
+        add(keys[index] as Uint8Array, object);
       }
     }
   }

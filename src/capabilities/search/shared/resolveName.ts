@@ -1,5 +1,7 @@
 import { presentItems } from '#core/base/collections';
+import { Limiter } from '#core/base/concurrency';
 import { EtcdscopeError, throwUnless } from '#core/base/errors';
+import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions, RangeResult } from '#core/base/keyValue';
 import { countKeys } from '#core/keyspace/countKeys';
 import type { Deletion } from '#core/keyspace/deletedKeys';
@@ -34,6 +36,8 @@ export interface Named {
   readonly kind: 'typed' | 'object' | 'directory';
   /** All directories of a list of types, such as `pods,svc`. */
   readonly directories?: readonly Uint8Array[];
+  /** The keys of several named objects, in the order of their names. They are in the `directories`, if they exist. */
+  readonly objects?: readonly Uint8Array[];
   /** True for a typed key that could also name objects of Kubernetes. */
   readonly hidesObjects?: boolean;
   /** True if the text has no namespace, and only one has such an object. */
@@ -293,6 +297,77 @@ export async function resolveTypeList(
   const named = (await Promise.all(types.map(type => (type === 'all' ? resolveAll() : resolveType(type))))).flat();
   const directories = [...new Map(named.map(({ key }) => [keyText(key), key])).values()];
   return named.every(({ kind }) => kind === 'directory') ? { ...(named[0] as Named), directories } : undefined;
+}
+
+/** Returns true if a word begins with a type of objects that the source has: `pod`, `pod/web` or `pods,svc`. */
+export async function beginsWithType(source: Source, word: string, options: CallOptions): Promise<boolean> {
+  const [type] = /^[a-z][a-z\d.-]*(?=$|[,/])/i.exec(word) ?? [];
+  return type !== undefined && (await new Lookup([source], options).directoriesOf(type)).length > 0;
+}
+
+const maxCompletions = 500;
+
+/** Returns the names in a directory of each API server that begin with a text. */
+async function listNames({ reader }: Source, directory: string, typed: string, options: CallOptions) {
+  const registries = await usedRegistries(reader, options);
+  const names: string[] = [];
+  for (const registry of registries) {
+    const range = prefixRange(keyFromInput(`${registry}/${directory}${typed}`));
+    const { keyValues } = await reader.range({ ...range, keysOnly: true, limit: maxCompletions }, options);
+    names.push(...keyValues.map(({ key }) => keyText(key).replace(/.*\//s, '')));
+  }
+  return { names, hasKubernetes: registries.length > 0 };
+}
+
+/** Returns the built-in and custom types that begin with a text; none for a store without Kubernetes. */
+export async function completeType(source: Source, typed: string, options: CallOptions): Promise<readonly string[]> {
+  const { names, hasKubernetes } = await listNames(source, definitions, typed, options);
+  return hasKubernetes ? [...[...builtInResources].filter(name => name.startsWith(typed)), ...names].sort() : [];
+}
+
+/** Returns the namespaces that begin with a text. */
+export async function completeNamespace(source: Source, typed: string, options: CallOptions) {
+  return [...new Set((await listNames(source, 'namespaces/', typed, options)).names)];
+}
+
+const maxObjectNames = 1000;
+
+/**
+ * Returns the objects of several names: `pod a b`, `pod,svc a` or `pod/a svc/b`. One that does not exist is included if
+ * its key is certain, and is otherwise passed to `onMissing`.
+ * @param scope `-A`, `-n NAMESPACE` or nothing.
+ * @throws as {@link resolveName}.
+ */
+export async function resolveNameList(
+  source: Source,
+  words: readonly string[],
+  scope: string,
+  options: NameOptions & { onMissing(name: string): void },
+): Promise<Named> {
+  const [first = '', ...others] = words;
+  const names = first.includes('/') ? words : first.split(',').flatMap(type => others.map(name => `${type} ${name}`));
+  const refusal = () => new EtcdscopeError('input.notOneObject', { name: words.join(' '), reason: 'syntax' });
+  if (names.length > maxObjectNames) {
+    throw refusal();
+  }
+  const limiter = new Limiter(16);
+  const resolveOne = (name: string) =>
+    resolveName(source, `${name} ${scope}`.trim(), { ...options, hasScope: true }).catch(error => {
+      throwUnless(error, 'key.notFound');
+      options.onMissing(name);
+      return undefined;
+    });
+  const found = presentItems(await Promise.all(names.map(name => limiter.run(() => resolveOne(name), options.signal))));
+  if (found.some(({ kind }) => kind !== 'object')) {
+    throw refusal();
+  }
+  const objects = found.map(({ key }) => key);
+  const parents = new Set(objects.map(key => keyText(key).replace(/[^/]*$/, '')));
+  const directories = [...parents].map(keyFromInput);
+  if (!directories[0]) {
+    throw new EtcdscopeError('key.notFound', { key: words.join(' '), reason: 'name' });
+  }
+  return { kind: 'directory', key: directories[0], directories, objects };
 }
 
 /** What the text of a search of keys stands for. */
