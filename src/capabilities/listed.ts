@@ -1,11 +1,13 @@
 /** Pages of long lists. A report always says what it omits, because readers assume that a list is complete. */
+
 import * as l10n from '@vscode/l10n';
 import { count, type Shape } from '#core/base/shape';
+import { frontEnd } from '#report/frontEnd';
 import { numberTexts } from '#report/messageText';
 import { field } from './capability';
 
 export const defaultLimit = 100;
-const maxLimit = 10_000;
+export const maxLimit = 10_000;
 const limit: Shape<number> = (value): value is number => count(value) && value >= 1 && value <= maxLimit;
 
 export const limitField = (
@@ -48,6 +50,10 @@ export async function collectPage<T>(all: AsyncIterable<T> | Iterable<T>, page: 
   return listed;
 }
 
+export function firstOfPage<T>(page: Listed<T>, count: number): Listed<T> {
+  return { ...page, items: page.items.slice(0, count) };
+}
+
 /** The size and the place of a page. */
 type ListedCounts = Omit<Listed<unknown>, 'items'> & { readonly items: { readonly length: number } };
 
@@ -69,14 +75,21 @@ export function headlineWithPage(
     : l10n.t('{sentence} ({shown} of {total} are listed)', words);
 }
 
+export function nextPageText({ items, skip }: Pick<ListedCounts, 'items' | 'skip'>): string {
+  const next = String(skip + items.length);
+  return frontEnd.isTerminal
+    ? l10n.t('For the next ones, add --skip {0}.', next)
+    : l10n.t('For the next ones, skip {0}.', next);
+}
+
 /** Returns a sentence that says which part of a list is shown; nothing if the list is complete. */
 export function pageText({ items: { length }, skip, total }: ListedCounts): readonly string[] {
-  const numbers = { ...numberTexts({ shown: length, total }), next: String(skip + length) };
+  const numbers = numberTexts({ shown: length, total });
   if (length === 0 && total > 0) {
     return [l10n.t('Nothing is listed, because all {total} were skipped.', numbers)];
   }
   if (skip + length < total) {
-    return [l10n.t('{shown} of {total} are listed. For the next ones, skip {next}.', numbers)];
+    return [`${l10n.t('{shown} of {total} are listed.', numbers)} ${nextPageText({ items: { length }, skip })}`];
   }
   return length < total ? [l10n.t('The last {shown} of {total} are listed.', numbers)] : [];
 }

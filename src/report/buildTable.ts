@@ -7,6 +7,8 @@ export interface TableColumn<Row> {
   readonly cell: (row: Row) => string | Prose;
   /** True if the column is aligned to the right. */
   readonly isNumber?: boolean;
+  /** True if a narrow terminal drops it. It begins with the one on the right. */
+  readonly isDetail?: boolean;
   /** False omits the column. */
   readonly isShown?: boolean;
 }
@@ -19,7 +21,8 @@ export function buildTable<Row>(rows: readonly Row[], columns: readonly TableCol
     rows: rows.map(row => shown.map(({ cell }) => asProse(cell(row)))),
   };
   const numbers = shown.flatMap(({ isNumber }, index) => (isNumber ? [index] : []));
-  return numbers.length === 0 ? table : { ...table, numbers };
+  const details = shown.flatMap(({ isDetail }, index) => (isDetail ? [index] : [])).toReversed();
+  return { ...table, ...(numbers.length > 0 && { numbers }), ...(details.length > 0 && { details }) };
 }
 
 function asProse(cell: string | Prose): Prose {

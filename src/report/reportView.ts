@@ -28,7 +28,8 @@ export interface ReportFinding<Own extends Button = never> {
   readonly items: readonly Prose[];
   /** For each item, a link that replaces its first part in a tab. */
   readonly itemActions?: readonly (ReportAction<Own> | undefined)[];
-  readonly paragraphs: readonly { readonly label?: string; readonly text: Prose }[];
+  /** A terminal prints one that `isEssential` even if the others do not fit. */
+  readonly paragraphs: readonly { readonly label?: string; readonly text: Prose; readonly isEssential?: boolean }[];
   /** Shell commands, each with its own Copy button. */
   readonly commands: readonly string[];
   /** What etcdscope itself can do about it. */
@@ -47,6 +48,10 @@ export interface ReportTable<Own extends Button = never> {
   readonly rows: readonly (readonly Prose[])[];
   /** The columns that are aligned to the right. */
   readonly numbers?: readonly number[];
+  /** The columns that a narrow terminal drops, in that order. */
+  readonly details?: readonly number[];
+  /** True if a terminal must not omit rows, because each can report a problem, or because they are a page already. */
+  readonly keepsRows?: boolean;
   /** A button for each row. A row with `null` has none. */
   readonly rowActions?: readonly (ReportAction<Own> | null)[];
   /** The text on all these buttons, instead of an icon. */
@@ -233,8 +238,12 @@ export interface ReportSection<Own extends Button = never> {
   readonly title: string;
   /** True if only its title is displayed at first. */
   readonly isFolded?: boolean;
-  /** True if a terminal prints only its title, unless all is asked for. */
+  /** True if a terminal prints only its text, unless all is asked for. */
   readonly isOptional?: boolean;
+  /** True if a terminal omits it when the report does not fit one screen, as it omits a folded section. */
+  readonly isBackground?: boolean;
+  /** What a terminal calls it when it is omitted, in words that complete "To see …". Default: its title. */
+  readonly contentName?: string;
   /** Gives it a box to tick in a tab. A section with a different id is not ticked. */
   readonly taskId?: string;
   /** True if only the titles of its findings are displayed at first. */

@@ -1,7 +1,7 @@
+import { stripVTControlCharacters } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import type { Button } from '../buttons';
-import { firstNames } from '../messageText';
 import {
   type AnyReport,
   isBlock,
@@ -15,6 +15,7 @@ import {
 import type { Level } from '../verdict';
 import { levelSymbols } from '../verdictLevels';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
+import { type ShortenedReport, shortenReport } from './shortenReport';
 import { terminalCommand, terminalName } from './terminalCommands';
 import { padToWidth, terminalWidth } from './terminalWidth';
 
@@ -25,14 +26,20 @@ export interface TextOptions {
    */
   readonly columns?: number;
   readonly hasColors?: boolean;
-  /** Also prints the content of optional sections. */
+  /** Also prints the content of optional sections, and all columns of tables. */
   readonly showsAll?: boolean;
+  /** The height to which a report is shortened, as far as that omits no warning. By default, unlimited. */
+  readonly maxLines?: number | undefined;
+  /** True if tables keep all their columns, as those of a plan must. */
+  readonly keepsColumns?: boolean;
+  /** False omits the last line, which says what was read and when. */
+  readonly hasFacts?: boolean;
+  /** How the reader asks for what is omitted. Default: `--all`. */
+  readonly allOption?: string;
 }
 
 /** Select Graphic Rendition (ECMA-48, 8.3.117). */
 const styles = { good: '1;32', information: '1', warning: '1;33', bad: '1;31', strong: '1', faint: '2' } as const;
-
-const maxOmittedTitles = 4;
 
 /** Replaces the characters with which a text could control a terminal or reorder a line. Tabs and line feeds stay. */
 export function terminalText(text: string): string {
@@ -41,10 +48,29 @@ export function terminalText(text: string): string {
 
 /** Returns a report as plain text, for a terminal or an agent. Line breaks in text from a cluster are removed. */
 export function textOfReport(report: AnyReport, options: TextOptions = {}): string {
+  const { showsAll, maxLines = Number.POSITIVE_INFINITY } = options;
+  if (showsAll) {
+    return `${formatReport({ report, omitted: [], omittedTitles: [] }, options).join('\n')}\n`;
+  }
+  const shortened = shortenReport(
+    report,
+    each => maxLines === Number.POSITIVE_INFINITY || countScreenLines(formatReport(each, options), options) <= maxLines,
+  );
+  return `${formatReport(shortened, options).join('\n')}\n`;
+}
+
+/** Returns the height of lines in a terminal, which wraps those that are too long. */
+export function countScreenLines(
+  lines: readonly string[],
+  { columns = Number.POSITIVE_INFINITY }: TextOptions,
+): number {
+  const heightOf = (line: string) => Math.max(1, Math.ceil(terminalWidth(stripVTControlCharacters(line)) / columns));
+  return lines.reduce((sum, line) => sum + heightOf(line), 0);
+}
+
+function formatReport({ report, omitted, omittedTitles }: ShortenedReport, options: TextOptions): readonly string[] {
   const { title, facts, notice, sections } = report;
   const page = new Page(options);
-  page.add([[title, ...facts].join(' · ')], { style: 'faint' });
-  page.gap();
   for (const { level, sentence, detail } of verdictsOf(report)) {
     page.headline(level, sentence);
     page.add([detail], { first: '  ' });
@@ -52,25 +78,35 @@ export function textOfReport(report: AnyReport, options: TextOptions = {}): stri
   if (notice) {
     page.add(notice, { first: `${levelSymbols.warning} `, style: 'warning' });
   }
-  let omitted: string[] = [];
-  for (const [index, section] of sections.entries()) {
-    const isOmitted = (each: AnyReport['sections'][number] | undefined) => each?.isOptional && !options.showsAll;
-    if (!isOmitted(section)) {
-      page.section(section);
-      continue;
-    }
-    omitted.push(section.title);
-    const next = sections[index + 1];
-    // Sections that follow each other share a line, unless one has a summary.
-    if (section.text || next?.text || !isOmitted(next)) {
-      page.section({
-        title: l10n.t('{0}. To list them, add --all.', firstNames(omitted, maxOmittedTitles)),
-        text: section.text,
-      });
-      omitted = [];
-    }
+  for (const section of sections) {
+    page.section(section);
   }
-  return `${page.lines.join('\n')}\n`;
+  const hidden = nameOmitted([...new Set([...omitted, ...page.describeDroppedColumns()])], omittedTitles);
+  if (hidden.length > 0 || options.hasFacts !== false) {
+    page.gap();
+  }
+  if (hidden.length > 0) {
+    page.add([l10n.t('To see {0}, add {1}.', joinWithAnd(hidden), options.allOption ?? '--all')]);
+  }
+  if (options.hasFacts !== false) {
+    page.add([[title, ...facts].join(' · ')], { style: 'faint' });
+  }
+  return page.lines;
+}
+
+/** The hint must not take the lines that were saved. */
+const maxNamedParts = 3;
+
+function nameOmitted(omitted: readonly string[], titles: readonly string[]): readonly string[] {
+  const all = [...omitted, ...titles.map(title => `"${title}"`)];
+  if (all.length <= maxNamedParts) {
+    return all;
+  }
+  return [...(omitted.length > 0 ? omitted : all).slice(0, maxNamedParts - 1), l10n.t('further details')];
+}
+
+function joinWithAnd(parts: readonly string[]): string {
+  return parts.length > 1 ? l10n.t('{0} and {1}', parts.slice(0, -1).join(', '), parts.at(-1) ?? '') : parts.join();
 }
 
 /** Returns the lines of one section, as in {@link textOfReport}. */
@@ -95,9 +131,14 @@ const glue = '\0';
 class Page {
   readonly lines: string[] = [];
   private readonly columns: number;
+  private hasDroppedColumns = false;
 
   constructor(private readonly options: TextOptions) {
     this.columns = options.columns ?? Number.POSITIVE_INFINITY;
+  }
+
+  describeDroppedColumns(): readonly string[] {
+    return this.hasDroppedColumns ? [l10n.t('all columns')] : [];
   }
 
   gap(): void {
@@ -182,33 +223,35 @@ class Page {
     }
   }
 
-  /**
-   * Adds a table whose last column is wrapped. If the other columns leave no room for it, each row becomes a paragraph.
-   */
-  private table({ head, rows, numbers = [] }: ReportTable<Button>): void {
+  /** Adds a table whose last column is wrapped. If the other columns leave no room for that one, some are dropped. */
+  private table({ head, rows, numbers = [], details = [] }: ReportTable<Button>): void {
     const all = presentItems([head, ...rows]);
     const widths = (all[0] ?? []).map((_, column) =>
       all.reduce((max, row) => Math.max(max, terminalWidth(plain(row[column] ?? []))), 0),
     );
-    const start = widths.slice(0, -1).reduce((sum, width) => sum + width + 2, 2);
-    if (start + Math.min(widths.at(-1) ?? 0, minLastColumn) > this.columns) {
-      const labeled = (cell: Prose, column: number): Prose =>
-        plain(cell) === ''
-          ? []
-          : [column === 0 ? '' : ' · ', ...(head?.[column] && column > 0 ? [...head[column], ': '] : []), ...cell];
-      this.items(rows.map(row => row.flatMap(labeled)));
-      return;
-    }
+    const { showsAll, keepsColumns } = this.options;
+    const kept = showsAll || keepsColumns ? [...widths.keys()] : chooseColumns(widths, details, this.columns);
+    const isEmpty = (column: number) => rows.every(row => plain(row[column] ?? []) === '');
+    this.hasDroppedColumns ||= widths.some((_, column) => !kept.includes(column) && !isEmpty(column));
     for (const row of all) {
-      const cells = row.map((cell, column) =>
-        padToWidth(plain(cell), widths[column] ?? 0, numbers.includes(column) ? 'right' : 'left'),
+      const cells = kept.map(column =>
+        padToWidth(plain(row[column] ?? []), widths[column] ?? 0, numbers.includes(column) ? 'right' : 'left'),
       );
       const style = row === head ? 'faint' : undefined;
       const line = `  ${cells.join('  ')}`.trimEnd();
-      if (terminalWidth(line) <= this.columns) {
+      const start = ['', ...cells.slice(0, -1), ''].join('  ');
+      const last = row[kept.at(-1) ?? 0] ?? [];
+      const room = this.columns - terminalWidth(start);
+      if (terminalWidth(line) <= this.columns || plain(last) === '' || kept.length === 1) {
+        this.lines.push(this.styled(line, style));
+      } else if (room >= minLastColumn && terminalWidth(plain(last)) <= maxWrappedLines * room) {
+        this.add(last, { first: start, style });
+      } else if (keepsColumns || row === head || numbers.includes(kept.at(-1) ?? 0)) {
         this.lines.push(this.styled(line, style));
       } else {
-        this.add(row.at(-1) ?? [], { first: ['', ...cells.slice(0, -1), ''].join('  '), style });
+        // A key is never broken or cut, so that it can be copied. The text beside a long one continues below it.
+        this.lines.push(start.trimEnd());
+        this.add(last, { first: '      ' });
       }
     }
   }
@@ -218,8 +261,29 @@ class Page {
   }
 }
 
-/** The minimum width of the last column of a table, in characters. */
-const minLastColumn = 40;
+/** The minimum width of the last column of a table, if that is wrapped, in characters. */
+const minLastColumn = 24;
+const maxWrappedLines = 3;
+
+/**
+ * Returns the columns of a table that fit a width.
+ * @param details The columns that can be dropped, in that order. By default, all but the first and the last, from the
+ * right.
+ */
+function chooseColumns(widths: readonly number[], details: readonly number[], maxWidth: number): readonly number[] {
+  const all = [...widths.keys()];
+  const fits = (columns: readonly number[]) => {
+    const start = columns.slice(0, -1).reduce((sum, column) => sum + (widths[column] ?? 0) + 2, 2);
+    return start + Math.min(widths[columns.at(-1) ?? 0] ?? 0, minLastColumn) <= maxWidth;
+  };
+  let kept: readonly number[] = all;
+  for (const dropped of details.length > 0 ? details : all.slice(1, -1).toReversed()) {
+    if (!fits(kept)) {
+      kept = kept.filter(column => column !== dropped);
+    }
+  }
+  return kept;
+}
 
 /** Joins words to lines of at most `columns`. A longer word gets its own line. */
 function wrapWords(words: readonly string[], columns: number): readonly string[] {

@@ -6,7 +6,7 @@ import { terminalWidth } from '#report/writers/terminalWidth';
 function printSection(section: Omit<ReportSection, 'title'>, columns?: number): readonly string[] {
   const verdict = { level: 'information', sentence: 'Done.', detail: '' } as const;
   const report = { title: 'Keys', facts: [], actions: [], verdict, sections: [{ ...section, title: 'Section' }] };
-  const lines = textOfReport(report, { columns }).trimEnd().split('\n');
+  const lines = textOfReport(report, { columns, hasFacts: false }).trimEnd().split('\n');
   return lines.slice(lines.indexOf('Section') + 1);
 }
 
