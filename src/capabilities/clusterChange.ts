@@ -1,5 +1,5 @@
 /**
- * A change of a cluster as data. VS Code asks its question, a command line prints it and requires `--yes`, an agent
+ * A change of a cluster as data. VS Code and a terminal ask its question, a script requires `--yes`, and an agent
  * only prepares it.
  */
 
@@ -28,6 +28,11 @@ export interface ChangeQuestion {
   readonly typingPrompt?: string | undefined;
   /** True if the consequences warn of a hazard, so that the question must not be skipped. */
   readonly hasHazards?: boolean | undefined;
+  /**
+   * Set for a simple change: the lines of the consequences that are no warnings. If such a change is confirmed in
+   * advance, a terminal prints only the other lines.
+   */
+  readonly routineLines?: ReadonlySet<string>;
 }
 
 /**
@@ -97,6 +102,8 @@ export interface ChangeOutcome {
   /** `good` only if everything was done. With `bad`, VS Code shows a warning instead of a button for Undo. */
   readonly level: Level;
   readonly sentence: string;
+  /** Replaces the sentence of a good outcome in a terminal, for scripts that read the key or the revision from it. */
+  readonly summary?: string;
   /** A consequence of the change, to be shown after the sentence. */
   readonly note?: string | undefined;
   /** For the log, without values. */
@@ -113,8 +120,17 @@ export interface ChangeOutcome {
 /** Lines of a question. Those that do not apply are omitted. */
 export type Lines = readonly (string | undefined | false)[];
 
+interface RoutineLine {
+  readonly routine: Lines[number];
+}
+
+/** Marks a line that only repeats what the user has asked for. A change with such a line is a simple one. */
+export function routine(line: Lines[number]): RoutineLine {
+  return { routine: line };
+}
+
 export interface QuestionParts extends Pick<ChangeQuestion, 'question' | 'confirmLabel'> {
-  readonly lines: Lines;
+  readonly lines: readonly (Lines[number] | RoutineLine)[];
   /** The names of the first few affected keys, and the number of all of them. */
   readonly list?: { readonly title: string; readonly names: readonly string[]; readonly count: number } | undefined;
   readonly extent: ChangeExtent;
@@ -124,12 +140,13 @@ export interface QuestionParts extends Pick<ChangeQuestion, 'question' | 'confir
 export function questionOf(target: ChangeTarget, { lines, list, extent, ...texts }: QuestionParts): ChangeQuestion {
   const section = (title: string, items: Lines) => ({ title, items: items.flatMap(item => (item ? [[item]] : [])) });
   const unnamed = list ? list.count - list.names.length : 0;
+  const listed = list ? [...list.names, unnamed > 0 && l10n.t('and {0} more', numberText(unnamed))] : [];
+  const all = lines.map(line => (typeof line === 'object' ? line.routine : line));
+  const marked = lines.flatMap(line => (typeof line === 'object' ? [line.routine] : []));
   return {
     ...texts,
-    consequences: presentItems([
-      section(l10n.t('Consequences'), lines),
-      list && section(list.title, [...list.names, unnamed > 0 && l10n.t('and {0} more', numberText(unnamed))]),
-    ]),
+    consequences: presentItems([section(l10n.t('Consequences'), all), list && section(list.title, listed)]),
+    ...(marked.length > 0 && { routineLines: new Set(presentItems([...marked, ...listed])) }),
     mustType: textToType(target, extent),
     typingPrompt: typingPrompt(target, extent),
   };

@@ -76,6 +76,7 @@ const list = {
   'member remove': entry(maintenance, 'removeMemberCapability', 'etcd_prepare_change'),
   'member promote': entry(maintenance, 'promoteMemberCapability', 'etcd_prepare_change'),
   'lease list': entry(keys, 'leasesCapability'),
+  'lease grant': entry(keys, 'grantLeaseCapability'),
   'lease renew': entry(keys, 'renewLeaseCapability'),
   'lease revoke': entry(keys, 'revokeLeaseCapability'),
   'access show': entry(access, 'accessCapability'),

@@ -70,6 +70,8 @@ function accessChange<Input>(
           .filter(step => step !== false)
           .map(({ kind, ...step }) => ({ action: kind, ...step, password: undefined })),
         ...questionOf(configuration, { question, lines, confirmLabel: texts.title, extent: {} }),
+        // The change is simple, but each of its lines is about who gains or loses access.
+        routineLines: new Set<string>(),
         ...(isDrastic && {
           mustType: nameToType(configuration),
           typingPrompt: l10n.t('This can lock out clients. Type {0} to confirm.', nameToType(configuration)),

@@ -28,6 +28,7 @@ export const deleteCapability: Capability<'cluster', ShapeType<typeof input>, Cl
   description: l10n.t('Deletes a key, all keys with a prefix, or the keys of a list.'),
   needs: 'cluster',
   effect: 'changes',
+  hasPreviousValues: true,
   input,
   run: async (source, { key: typed, prefix, keysFrom }, context) => {
     const cluster = await writableCluster(source, context);

@@ -4,6 +4,7 @@ export { importCapability, importTexts, readImportedFile } from './importCapabil
 export { interruptedProgress } from './interruptedProgress';
 export { type KeyWrites, keyWrites, maxWrittenBytes, type WritingOptions, type WritingTexts } from './keyWrites';
 export {
+  grantLeaseCapability,
   leasesCapability,
   planRenewal,
   planRevocation,

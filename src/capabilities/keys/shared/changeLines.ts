@@ -9,6 +9,7 @@ import { isCompanion } from '#core/kubernetes/fieldChanges';
 import { describeRegistryKey, type EtcdPrefixes, type ObjectClass, registryOfKey } from '#core/kubernetes/registryPath';
 import { changeWords, fieldText } from '#report/changeWords';
 import { type ConnectionConfiguration, placeOf } from '#report/connectionConfiguration';
+import { giveKeysText } from '#report/encryptionAdvice';
 import { namesOf, quoted } from '#report/keyInput';
 import { bytesText, nameText, numberText, shortened } from '#report/messageText';
 import type { QuestionParts } from '../../clusterChange';
@@ -168,7 +169,8 @@ export function fieldLines({ change, kind }: DescribedChange, title: string): re
 /** Returns the sentence for a write that is refused because it cannot be encrypted. */
 export function plaintextRefusal(key: Uint8Array): string {
   return l10n.t(
-    'Nothing was written: {0} would be plaintext, but its resource is encrypted at rest. Specify the EncryptionConfiguration of the API servers.',
+    'Nothing was written: {0} would be plaintext, but its resource is encrypted at rest. To encrypt it, {1}.',
     quoted(key),
+    giveKeysText(),
   );
 }

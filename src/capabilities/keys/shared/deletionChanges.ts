@@ -19,7 +19,7 @@ import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { namesOf, quoted } from '#report/keyInput';
 import { keysText, numberText, shortened } from '#report/messageText';
 import type { ChangeControl } from '../../clusterChange';
-import { type ChangeOutcome, type ClusterChange, noChange, questionOf } from '../../clusterChange';
+import { type ChangeOutcome, type ClusterChange, noChange, questionOf, routine } from '../../clusterChange';
 import { zeroDelimitedText } from '../../keyContent';
 import { knownRegistries } from '../../knownRegistries';
 import { applyingPlan, singleOutcome, writeOf } from '../applyPlan';
@@ -62,16 +62,16 @@ export async function keyDeletion(
     question: l10n.t('Delete the key {0}?', quoted(key)),
     confirmLabel: l10n.t('Delete Key'),
     lines: [
-      connectionLine(configuration),
+      routine(connectionLine(configuration)),
       hasEntries && l10n.t('This deletes the WHOLE object, with all its entries.'),
       isAskedAgain
         ? l10n.t('It was changed at revision {0} in the meantime. Nothing has been deleted yet.', revision)
-        : l10n.t('Last changed at revision {0}.', revision),
-      lease !== 0n && l10n.t('It has a lease and is deleted automatically when the lease expires.'),
+        : routine(l10n.t('Last changed at revision {0}.', revision)),
+      routine(lease !== 0n && l10n.t('It has a lease and is deleted automatically when the lease expires.')),
       await lockLine(cluster.store, [current]),
       keyMaterialLine([current], etcdPrefixes),
       kubernetesLine([key], etcdPrefixes),
-      undoLine(cluster, 'memory'),
+      routine(undoLine(cluster, 'memory')),
     ],
     extent: { existingKeys: 1 },
   });
@@ -83,7 +83,8 @@ export async function keyDeletion(
       const deleted = await writeIgnoringStatus(objectReader(cluster, store), current, state =>
         store.delete(key, expectedState(state)),
       );
-      return singleOutcome(cluster, key, deleted, l10n.t('Deleted {0}.', quoted(key)));
+      const summary = l10n.t('Deleted {0} (revision {1})', keyText(key), String(deleted.revision));
+      return { ...(await singleOutcome(cluster, key, deleted, l10n.t('Deleted {0}.', quoted(key)))), summary };
     },
   };
 }
@@ -109,7 +110,7 @@ export async function plannedDeletion(
       question: l10n.t('Delete {0}?', keysText(keys.length)),
       confirmLabel: deleteLabel(keys.length),
       lines: [
-        connectionLine(cluster.configuration),
+        routine(connectionLine(cluster.configuration)),
         ...notes,
         leased.length > 0 && l10n.t('These keys have a lease, so running clients may use them: {0}.', namesOf(leased)),
         await lockLine(cluster.store, states),
@@ -159,7 +160,7 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
       question: l10n.t('Delete {0}?', selectionText(prefix, count, configuration)),
       confirmLabel: deleteLabel(count),
       lines: [
-        connectionLine(configuration),
+        routine(connectionLine(configuration)),
         await describeReachedDirectories(store, prefix, count, configuration.delimiter ?? '/'),
         await lockLine(store, first),
         keyMaterialLine(first, cluster.etcdPrefixes),
@@ -168,7 +169,8 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
           !kubernetes &&
           l10n.t('Only the first {0} were checked for locks and elections.', keysText(maxLockKeys)),
         kubernetes,
-        undoLine(cluster, 'history', kubernetes !== undefined),
+        // The summary has the revision, except for objects, each of which is deleted in its own revision.
+        kubernetes ? undoLine(cluster, 'history', true) : routine(undoLine(cluster, 'history')),
       ],
       list: deletedList(keys, count),
       extent: { existingKeys: count, deletedPrefix: prefix },
@@ -200,9 +202,11 @@ async function deleteAtOnce(
   { store, prefix, sample, undo }: ConfirmedDeletion,
 ): Promise<ChangeOutcome> {
   const { deleted, revision } = await deleteSampled({ reader: store, writer: store }, prefix, sample);
+  const selection = selectionText(prefix, deleted, configuration);
   return {
     level: 'good',
-    sentence: l10n.t('Deleted {0}.', selectionText(prefix, deleted, configuration)),
+    sentence: l10n.t('Deleted {0}.', selection),
+    summary: l10n.t('Deleted {0} (revision {1})', selection, String(revision)),
     logLine: `Deleted ${deleted} keys below ${keyText(prefix)} on ${configuration.id}, revision ${revision}`,
     undo: { ...undo, revision },
   };

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
 import { EtcdscopeError, throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import { parseHexLeaseId } from '#core/base/leaseId';
@@ -21,7 +22,15 @@ import type { ConnectionKey } from '#report/connectionConfiguration';
 import { keyFromInput, quoted } from '#report/keyInput';
 import { numberText, shortened } from '#report/messageText';
 import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
-import { type ClusterChange, changeReport, type Lines, noChange, questionOf, refusedChange } from '../../clusterChange';
+import {
+  type ClusterChange,
+  changeReport,
+  type Lines,
+  noChange,
+  questionOf,
+  refusedChange,
+  routine,
+} from '../../clusterChange';
 import { optionName } from '../../commandText';
 import { describeWrite } from '../../describeWrite';
 import { decrypted } from '../../encryption/shared/connectionCodec';
@@ -63,6 +72,7 @@ const input = inputOf({
     isLeaseId,
   ),
   ignoreValue: field.flag(l10n.t('Keeps the value of the key, and changes only its lease.')),
+  ignoreLease: field.flag(l10n.t('Keeps the lease, which is the default, and fails if the key does not exist.')),
   exact: field.flag(l10n.t('Takes the bytes as they are, without encoding them and without checking their syntax.')),
   skipValidation: field.flag(
     l10n.t('Writes a value even if the API server would refuse it, or if its format is unusual for its key.'),
@@ -76,13 +86,17 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
   ),
   needs: 'cluster',
   effect: 'changes',
+  hasPreviousValues: true,
   input,
-  run: async (source, { key, value, file, ttl, lease: leaseId, ignoreValue, ...options }, context) => {
+  run: async (source, { key, value, file, ttl, lease: leaseId, ignoreValue, ignoreLease, ...options }, context) => {
     const cluster = await writableCluster(source, context);
-    if (ttl !== undefined && leaseId !== undefined) {
-      return refusedChange(
-        l10n.t('Nothing was written: specify either {0} or {1}.', optionName('ttl'), optionName('lease')),
-      );
+    const ofLease = presentItems([
+      ttl !== undefined && 'ttl',
+      leaseId !== undefined && 'lease',
+      ignoreLease && 'ignoreLease',
+    ]);
+    if (ofLease.length > 1) {
+      return refusedChange(l10n.t('Nothing was written: specify either {0} or {1}.', ...ofLease.map(optionName)));
     }
     const lease = await chooseLease(source, ttl, leaseId, context);
     const stored = keyFromInput(key);
@@ -98,13 +112,11 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
         ),
       );
     }
-    return keyWrite(
-      cluster,
-      stored,
-      content,
-      { ...options, lease, before: await readKey(cluster.store, stored) },
-      context,
-    );
+    const before = await readKey(cluster.store, stored);
+    if (ignoreLease && !before) {
+      throw new EtcdscopeError('key.notFound', { key });
+    }
+    return keyWrite(cluster, stored, content, { ...options, lease, before }, context);
   },
   report: change => changeReport(putCapability.title, change),
 };
@@ -337,34 +349,34 @@ async function planWrite(
   context: RunContext,
 ): Promise<ClusterChange> {
   const { configuration, store } = cluster;
+  const described = await describeWrite(key, before?.value, value, store.etcdPrefixes, context, { showsValue: true });
   return {
     effects: [{ action: before ? 'overwrite' : 'create', key }],
     ...questionOf(configuration, {
       question: before ? l10n.t('Replace the value of {0}?', quoted(key)) : l10n.t('Create the key {0}?', quoted(key)),
       confirmLabel: before ? l10n.t('Replace') : l10n.t('Create'),
       lines: [
-        connectionLine(configuration),
+        routine(connectionLine(configuration)),
         bypassLine([{ key }], store.etcdPrefixes),
-        changeLine(await describeWrite(key, before?.value, value, store.etcdPrefixes, context, { showsValue: true }), [
-          before?.value.length,
-          value.length,
-        ]),
+        routine(changeLine(described, [before?.value.length, value.length])),
         ...remarkLines(review.remarks.filter(({ isHazard }) => !isHazard)),
         trimmed &&
           l10n.t(
             'The line break at the end is not written, because the current value has none. To keep it, use {0}.',
             optionName('exact'),
           ),
-        before && l10n.t('Last changed at revision {0}.', numberText(before.modRevision)),
-        lease && describeWantedLease(lease),
+        routine(before && l10n.t('Last changed at revision {0}.', numberText(before.modRevision))),
+        routine(lease && describeWantedLease(lease)),
         typeof lease === 'object' && kubernetesLine([key], store.etcdPrefixes),
         before &&
           before.lease !== 0n &&
           (lease ? leftLeaseLine(before.lease) : l10n.t('The key keeps its lease and is deleted when it expires.')),
-        layers && l10n.t('Packed as the current value is: {0}.', layersText(layers)),
-        encryption &&
-          l10n.t("Encrypted at rest by {0} with the key '{1}'.", encryption.provider, shortened(encryption.keyName)),
-        before && undoLine(cluster, 'memory'),
+        routine(layers && l10n.t('Packed as the current value is: {0}.', layersText(layers))),
+        routine(
+          encryption &&
+            l10n.t("Encrypted at rest by {0} with the key '{1}'.", encryption.provider, shortened(encryption.keyName)),
+        ),
+        routine(before && undoLine(cluster, 'memory')),
       ],
       extent: { existingKeys: before ? 1 : 0 },
     }),
@@ -376,7 +388,11 @@ async function planWrite(
         ),
       );
       const sentence = l10n.t('Wrote {0}, at revision {1}.', quoted(key), numberText(written.revision));
-      return singleOutcome(cluster, key, { ...written, value }, sentence);
+      const words = [keyText(key), String(written.revision)];
+      const summary = before
+        ? l10n.t('Updated {0} (revision {1})', ...words)
+        : l10n.t('Created {0} (revision {1})', ...words);
+      return { ...(await singleOutcome(cluster, key, { ...written, value }, sentence)), summary };
     },
   };
 }

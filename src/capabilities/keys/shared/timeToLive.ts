@@ -11,7 +11,7 @@ import { expectedState } from '#core/writes/writeAttempts';
 import { quoted } from '#report/keyInput';
 import { durationText } from '#report/messageText';
 import { field } from '../../capability';
-import { type ClusterChange, noChange, questionOf } from '../../clusterChange';
+import { type ClusterChange, noChange, questionOf, routine } from '../../clusterChange';
 import { type ChangedCluster, objectReader } from './changedCluster';
 import { connectionLine, kubernetesLine } from './changeLines';
 import { singleWrite } from './undoableWrite';
@@ -109,8 +109,8 @@ export function leaseChange(cluster: ChangedCluster, shown: KeyValue, wanted: Wa
     ...questionOf(configuration, {
       ...texts,
       lines: [
-        connectionLine(configuration),
-        describeWantedLease(wanted),
+        routine(connectionLine(configuration)),
+        routine(describeWantedLease(wanted)),
         shown.lease !== 0n && leftLeaseLine(shown.lease),
         kubernetesLine([key], etcdPrefixes),
       ],

@@ -4,6 +4,7 @@ import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { AddressConflict } from '#core/writes/addressConflicts';
 import type { Obstacles } from '#core/writes/restoreObstacles';
 import type { ReturningVolumeState } from '#core/writes/returningObject';
+import { giveKeysText } from '#report/encryptionAdvice';
 import { namesOf } from '#report/keyInput';
 import { keysText, nameText } from '#report/messageText';
 import { nameCommand } from '#report/nameCommand';
@@ -37,8 +38,9 @@ export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPre
       ),
     ownersUnknown.length > 0 &&
       l10n.t(
-        '⚠ Kubernetes may DELETE these again, and operators replace them with new passwords, because they cannot be decrypted: {0}. Cancel, and choose the EncryptionConfiguration of the cluster first.',
+        '⚠ Kubernetes may DELETE these again, and operators replace them with new passwords, because they cannot be decrypted: {0}. To prevent that, first {1}.',
         namesOf(ownersUnknown),
+        giveKeysText(),
       ),
     addresses.length > 0 &&
       l10n.t(

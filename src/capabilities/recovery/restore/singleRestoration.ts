@@ -16,7 +16,7 @@ import { valueToWrite, withLaterGeneration } from '#core/writes/valueToWrite';
 import { expectedState } from '#core/writes/writeAttempts';
 import { quoted } from '#report/keyInput';
 import { numberText, shortened } from '#report/messageText';
-import { type ClusterChange, noChange, questionOf, refusedChange } from '../../clusterChange';
+import { type ClusterChange, noChange, questionOf, refusedChange, routine } from '../../clusterChange';
 import { errorAbout } from '../../errorAbout';
 import { singleOutcome } from '../../keys/applyPlan';
 import { heldText, takenOverText, takeOver } from '../../keys/runningProcesses';
@@ -130,10 +130,10 @@ export async function singleRestoration(
         ...corruption,
         ...doubtLines([difference]),
         ...(current ? await describeLoss(options, value, current, isOther) : []),
-        connectionLine(configuration),
+        routine(connectionLine(configuration)),
         sourceLine(source, leftRevision),
-        stateLine(current, isRetry),
-        !current && changeLine(await describe(undefined, value), [undefined, value.length]),
+        routine(stateLine(current, isRetry)),
+        routine(!current && changeLine(await describe(undefined, value), [undefined, value.length])),
         isHeld && takenOverText([key]),
         ...restoreObstacleTexts(obstacles, store.etcdPrefixes).lines,
         ...notes,
