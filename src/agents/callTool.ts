@@ -18,13 +18,16 @@ import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { plainSentence } from '#report/errors/plainSentence';
 import { shortened } from '#report/messageText';
 import { describeUnidentified } from '#report/protectionTexts';
-import { textOfReport } from '#report/writers/reportText';
 import { decideProtection } from '#sources/protection/decideProtection';
 import { membershipOf } from '#sources/protection/matchCluster';
 import { connectionNamed } from '#sources/settings/connectionNamed';
 import type { SettingsFile } from '#sources/settings/userSettings';
 import { matchExcluded } from './agentAccess';
+import { formatForAgent } from './agentReport';
 import { agentFields, connectionsTool, maxBytes, tools, usualBytes } from './toolList';
+
+/** A diagnosis that is longer omits its background. */
+const maxDiagnosisLines = 40;
 
 /** The connections of the front end that serves the agent: VS Code, or the MCP server of the command line. */
 export interface AgentHost {
@@ -157,7 +160,11 @@ async function run(
     const files = await host.diagnostics(signal);
     const input = checkedInput(capability, choice, given);
     const { report } = await runCapability(capability, files, input, createHost(host, allowed, true, signal));
-    return [textOfReport(report), 'Show the commands to the user. Do not run them yourself.'];
+    const text = formatForAgent(report, capability.input.fields, {
+      showsAll: input.all === true,
+      maxLines: maxDiagnosisLines,
+    });
+    return [text, 'Show the commands to the user. Do not run them yourself.'];
   }
   const configuration = allowed(connection);
   const checked = checkedInput(capability, choice, given);
@@ -167,7 +174,7 @@ async function run(
   const source = isKeyless ? withoutKeys(whole) : whole;
   const answer = await runCapability(capability, source, checked, createHost(host, allowed, isKeyless, signal));
   const input = answer.input as typeof checked;
-  const report = textOfReport(answer.report, { showsAll: input.all === true });
+  const report = formatForAgent(answer.report, capability.input.fields, { showsAll: input.all === true });
   if (capability.effect !== 'changes' || !(answer.result as ClusterChange).apply) {
     return [report, ''];
   }

@@ -3,9 +3,13 @@
  * functions.
  */
 
+import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
-import { revisionAtTime } from './revisionTimes';
+import { currentRevision } from '#core/keyspace/readKey';
+import type { RunContext } from './capability';
+import { revisionAtTime, timeOfRevision } from './revisionTimes';
+import type { Source } from './source';
 import { utcSpanText, utcTimeText } from './timeSpanTexts';
 
 /**
@@ -18,6 +22,7 @@ export function parseRevision(text: string): bigint | undefined {
   return isRevision ? BigInt(text.replace(/\D/g, '')) : undefined;
 }
 
+const durationPattern = /^(\d{1,6}) ?(s|m|h|d)(?:ec|in|econds?|inutes?|ours?|ays?)?(?: ago)?$/i;
 const units = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 
 /**
@@ -32,7 +37,7 @@ export function parseTime(given: string, now = Date.now()): number | undefined {
     const isDate = new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10));
     return isDate && Date.parse(text) <= now ? Date.parse(text) : undefined;
   }
-  const [, count, unit] = /^(\d{1,6}) ?(s|m|h|d)(?:ec|in|econds?|inutes?|ours?|ays?)?(?: ago)?$/i.exec(text) ?? [];
+  const [, count, unit] = durationPattern.exec(text) ?? [];
   if (count !== undefined && unit !== undefined) {
     return now - Number(count) * units[unit.toLowerCase() as keyof typeof units];
   }
@@ -42,6 +47,27 @@ export function parseTime(given: string, now = Date.now()): number | undefined {
   }
   const time = new Date(now).setHours(Number(hours), Number(minutes), Number(seconds), 0);
   return time > now ? time - units.d : time;
+}
+
+/**
+ * Returns the time that a duration such as 30m means in a file: the ages of its objects are also counted from its end.
+ * Returns any other text as it is. Not for a change, where 30m means "before the accident half an hour ago".
+ */
+export async function countFromFileEnd(
+  { reader, store }: Source,
+  text: string | undefined,
+  { signal, warn }: RunContext,
+): Promise<string | undefined> {
+  if (store || text === undefined || !durationPattern.test(text.trim())) {
+    return text;
+  }
+  const end = await timeOfRevision(reader, await currentRevision(reader, { signal }), { signal });
+  const time = end && parseTime(text, Math.min(end.to, Date.now()));
+  if (!end || time === undefined) {
+    return text;
+  }
+  warn?.(l10n.t('{0} is counted back from the end of the file, {1}.', text.trim(), utcTimeText(end.to)));
+  return new Date(time).toISOString();
 }
 
 export interface ResolvedRevision {

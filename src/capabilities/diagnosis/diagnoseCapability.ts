@@ -11,7 +11,7 @@ const isTime: Shape<string> = (value): value is string =>
   typeof value === 'string' && /^\d{4}-\d\d-\d\d/.test(value) && Date.parse(value) > 0;
 
 const input = inputOf({
-  all: field.flag(l10n.t('Also prints long steps, and those that etcdscope repair can carry out.')),
+  all: field.flag(l10n.t('Also prints the timeline, all errors, and the commands for each step.')),
   now: field.text(
     l10n.t('The time at which certificates are judged, such as 2026-12-26T02:14:00Z. Default: now.'),
     isTime,

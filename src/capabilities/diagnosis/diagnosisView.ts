@@ -19,7 +19,6 @@ import {
   type ReportView,
 } from '#report/reportView';
 import type { Level } from '#report/verdict';
-import { textOfReport } from '#report/writers/reportText';
 import { type Words, wordsOf } from './causeText';
 import { describeCause } from './describeCause';
 import { decideVerdict, findOnlyStall, hasMemberDown, symptomLevel, worstSymptom } from './diagnosisVerdict';
@@ -161,7 +160,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     }
     const paragraphs = presentItems([
       meaning ? { text: [meaning] } : undefined,
-      { label: l10n.t('What loses data'), text: [danger] },
+      { label: l10n.t('Warning'), text: [danger] },
       { label: l10n.t('What to do'), text: [isRepaired ? pointAtOffer(repair, offer) : remedy] },
     ]);
     // The verdict has the title of a single cause.
@@ -194,6 +193,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     findings.length > 0 && { title: causes.length === 1 ? l10n.t('Cause') : l10n.t('Causes'), findings },
     byHand.items.length + byHand.commands.length > 0 && {
       title: l10n.t('The Steps by Hand'),
+      contentName: l10n.t('the commands'),
       isFolded: true,
       isOptional: true,
       ...byHand,
@@ -227,27 +227,10 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
       { id: 'addFiles', label: l10n.t('Add Logs or Files…') },
     ],
   };
-  const [timeline, ...details] = background;
-  return fitToScreen(view, [timeline, ...details.toReversed(), members, errors.newest]);
-}
-
-/** Lines of a terminal. */
-const maxAnswerLines = 40;
-
-/** Puts sections behind `--all`, in the given order, until an answer fits. */
-function fitToScreen(
-  view: ReportView<DiagnosisButton>,
-  dispensable: readonly (ReportSection<DiagnosisButton> | false | undefined)[],
-): ReportView<DiagnosisButton> {
-  let fitted = view;
-  for (const omitted of dispensable) {
-    if (textOfReport(fitted).split('\n').length <= maxAnswerLines) {
-      break;
-    }
-    const sections = fitted.sections.map(each => (each === omitted ? { ...each, isOptional: true } : each));
-    fitted = { ...fitted, sections };
-  }
-  return fitted;
+  // Without a finding, the errors and the members are the answer.
+  const dispensable = [...background, ...(causes.length + symptoms.length > 0 ? [members, errors.newest] : [])];
+  const marked = view.sections.map(each => (dispensable.includes(each) ? { ...each, isBackground: true } : each));
+  return { ...view, sections: marked };
 }
 
 /** Keeps the host of a file that was fetched. A link needs no more to be told apart. */

@@ -140,7 +140,7 @@ export const memberCauseTexts = {
         }
       : {
           title: removed,
-          remedy: l10n.t('To bring it back, add it again and start it without its old data. It needs both.'),
+          remedy: l10n.t('Add {0} again, and start it with an empty data directory.', names),
         };
     return { ...texts, steps, danger: othersAreNewer(), plan: 'members' };
   },

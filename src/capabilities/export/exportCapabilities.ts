@@ -160,6 +160,7 @@ export const exportCapability: Capability<
   ),
   needs: 'keyspace',
   effect: 'reads',
+  isNeverShortened: true,
   input: keysInput,
   run: async (source, { prefix = '', at, toFile }, context) => {
     const reader = await namedReader(source.reader, at, context);
@@ -267,6 +268,7 @@ export const manifestsCapability: Capability<'keyspace', ManifestsInput, Manifes
   description: l10n.t('Writes Kubernetes objects as YAML for kubectl apply, without what Kubernetes sets itself.'),
   needs: 'keyspace',
   effect: 'reads',
+  isNeverShortened: true,
   input: manifestsInput,
   takesNamespace: true,
   run: readManifests,

@@ -18,7 +18,16 @@ import type { ReportSection, ReportView } from '#report/reportView';
 import { revisionText } from '#report/revisionText';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
 import { describing } from '../describeWrite';
-import { collectPage, defaultLimit, headlineWithPage, type Listed, pageFields, pageText } from '../listed';
+import {
+  collectPage,
+  defaultLimit,
+  firstOfPage,
+  headlineWithPage,
+  type Listed,
+  nextPageText,
+  pageFields,
+  pageText,
+} from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -110,6 +119,11 @@ export const historyCapability: Capability<'keyspace', HistoryInput, History> = 
     return summarize(timeline, { items: [], skip: 0, total: 0 }, []);
   },
   report: historyReport,
+  keepFirst: (history, count) => ({
+    ...history,
+    lines: history.lines.slice(0, count),
+    writes: firstOfPage(history.writes, count),
+  }),
   fails: ({ key, writes }) => key !== undefined && writes.total === 0,
   formats: [
     jsonFormat(
@@ -262,7 +276,7 @@ function describeCount(history: History): string {
 }
 
 function linesSection({ key, lines, writes, hasOlder }: History): ReportSection {
-  const next = l10n.t('For the next ones, skip {0}.', String(writes.skip + writes.items.length));
+  const next = nextPageText(writes);
   const text = [...(hasOlder ? [next] : pageText(writes)), ...unrecordedTexts(writes.items)].join(' ');
   const describe = (line: HistoryLine) =>
     key || line.isTransaction || line.folded.length === 0
@@ -271,29 +285,34 @@ function linesSection({ key, lines, writes, hasOlder }: History): ReportSection 
   return {
     title: l10n.t('Newest First'),
     text: text === '' ? [] : [text],
-    table: buildTable(lines, [
-      {
-        title: l10n.t('Revision'),
-        cell: ({ row: { written } }) => revisionText(written.modRevision, written.isLikely === true),
-        isNumber: true,
-      },
-      {
-        title: l10n.t('Time'),
-        cell: ({ row }) => utcSpanText(spanOf(row)),
-        isShown: writes.items.some(({ time }) => time),
-      },
-      {
-        title: l10n.t('Written by'),
-        cell: ({ row }) => rowWriter(row),
-        isShown: lines.some(({ row }) => rowWriter(row)),
-      },
-      {
-        title: l10n.t('Key'),
-        cell: line => (line.isTransaction ? transactionText(line) : shownKey(line.row.key)),
-        isShown: !key,
-      },
-      { title: l10n.t('Change'), cell: describe },
-    ]),
+    table: {
+      keepsRows: true,
+      ...buildTable(lines, [
+        {
+          title: l10n.t('Revision'),
+          cell: ({ row: { written } }) => revisionText(written.modRevision, written.isLikely === true),
+          isNumber: true,
+        },
+        {
+          title: l10n.t('Time'),
+          cell: ({ row }) => utcSpanText(spanOf(row)),
+          isShown: writes.items.some(({ time }) => time),
+          isDetail: true,
+        },
+        {
+          title: l10n.t('Written by'),
+          cell: ({ row }) => rowWriter(row),
+          isShown: lines.some(({ row }) => rowWriter(row)),
+          isDetail: true,
+        },
+        {
+          title: l10n.t('Key'),
+          cell: line => (line.isTransaction ? transactionText(line) : shownKey(line.row.key)),
+          isShown: !key,
+        },
+        { title: l10n.t('Change'), cell: describe },
+      ]),
+    },
   };
 }
 
@@ -306,7 +325,7 @@ function recordedSection({ recorded }: History): ReportSection | undefined {
     text: [recordedText()],
     table: buildTable(recorded, [
       { title: l10n.t('Time'), cell: ({ time }) => utcTimeText(time) },
-      { title: l10n.t('Written by'), cell: ({ writer }) => writer },
+      { title: l10n.t('Written by'), cell: ({ writer }) => writer, isDetail: true },
       { title: l10n.t('Key'), cell: ({ key }) => shownKey(key) },
       { title: l10n.t('Change'), cell: ({ summary }) => summary },
     ]),

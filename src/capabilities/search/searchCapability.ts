@@ -17,7 +17,16 @@ import type { ReportSection, ReportView } from '#report/reportView';
 import { type Capability, field, inputOf, jsonFormat, type RunContext, readOptions, required } from '../capability';
 import { atField, namedReader } from '../keyContent';
 import { createLeaseTest, leaseSelectionField, selectByLease } from '../leaseSelection';
-import { collectPage, headlineWithPage, isOnPage, type Listed, type Page, pageFields, pageText } from '../listed';
+import {
+  collectPage,
+  firstOfPage,
+  headlineWithPage,
+  isOnPage,
+  type Listed,
+  type Page,
+  pageFields,
+  pageText,
+} from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -203,6 +212,8 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   },
   report: searchView,
   fails: ({ matches }) => matches.total === 0,
+  succeedsWithGaps: true,
+  keepFirst: (search, count) => ({ ...search, matches: firstOfPage(search.matches, count) }),
   formats: [jsonFormat(l10n.t('the keys, with their lines that match'))],
   streams: {
     async *name(source, input, context) {

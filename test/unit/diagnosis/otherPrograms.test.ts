@@ -208,7 +208,7 @@ describe('a support bundle', () => {
       'bundle/10.0.0.1/mounts': 'errors=remount-ro',
       'bundle/10.0.0.1/processes': '4546  S  12  /usr/local/bin/etcd --name=cp-1 --data-dir=/var/lib/etcd',
     });
-    assert.match(report, /· cp-1 ·.*No fault found.*with a leader: cp-1\..*Health check failed/s);
+    assert.match(report, /No fault found.*with a leader: cp-1\..*Health check failed.*· cp-1 ·/s);
     assert.doesNotMatch(report, /time\.yaml|Nothing shows/);
   });
 

@@ -15,7 +15,7 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     const timeline = await readRecording('quota-late.db.gz', input, audited('quota-late.audit.log.gz'));
     assert.match(textOf(timeline), /ConfigMap analytics\/release-notes-2025 was deleted \(probably user dmitri/);
     // The outage is the work of somebody else.
-    assert.match(textOf(timeline), /▲ \d+ changes? w\w+ found\n +Other problems/);
+    assert.match(textOf(timeline), /▲ \d+ changes? w\w+ found\n +There are 2 other problems/);
     await assert.rejects(readRecording('quota-late.db.gz', input, audited('README.md')), error =>
       hasCode(error, 'file.unreadable'),
     );

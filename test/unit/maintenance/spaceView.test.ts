@@ -30,7 +30,7 @@ const sizes = {
 describe('the analysis of space in words', () => {
   it('names the part that has most', async () => {
     const { sentence } = viewOf(await analysisOf(sizes)).verdict;
-    assert.match(sentence, /^\/registry\/events\/shop\/ takes 8\d% of 1\.\d+ KiB$/);
+    assert.match(sentence, /^\/registry\/events\/shop\/ takes 8\d% of the 1\.\d+ KiB of current keys$/);
   });
 
   it('names the resource if a flood is spread over many namespaces', async () => {
@@ -75,7 +75,7 @@ describe('the analysis of space in words', () => {
     const verdictOf = async (changes: Partial<SpaceAnalysis>) =>
       viewOf(await analysisOf({ '/a/b': 10 * mebibyte }, changes)).verdict;
     const { level, sentence } = await verdictOf({ database });
-    assert.deepEqual([level, sentence], ['good', '10 MiB of 100 MiB: nothing to do']);
+    assert.deepEqual([level, sentence], ['good', '10 MiB on disk, of a quota of 100 MiB: nothing to do']);
     for (const changes of [
       { database: { ...database, isCertain: false } },
       { database: { ...database, size: 60 * mebibyte } },

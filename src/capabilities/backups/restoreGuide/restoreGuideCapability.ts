@@ -53,6 +53,7 @@ export const restoreGuideCapability: Capability<
   ),
   needs: 'file',
   effect: 'reads',
+  isNeverShortened: true,
   requiresLocalFile: true,
   input,
   run: async (source, given, { signal, progress, openSource }) => {

@@ -27,6 +27,7 @@ export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof in
   description: l10n.t('Shows the files that save verified snapshots on a schedule. Installs nothing.'),
   needs: 'cluster',
   effect: 'reads',
+  isNeverShortened: true,
   input,
   run: async ({ configuration, store }, { system, schedule = 'daily', savePki }, { signal }) => {
     store.requireEtcd();

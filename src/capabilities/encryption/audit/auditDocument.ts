@@ -393,7 +393,11 @@ function objectSections({ rows, omitted }: AuditedCluster): readonly ReportSecti
     const title = l10n.t('Objects: {state}', { state: stateText(state) });
     const named = found.slice(0, maxNamed).map((row): Prose => [{ code: keyText(row.key) }]);
     const more = found.length > maxNamed || omitted > 0 ? [[l10n.t('More objects are in the CSV export.')]] : [];
-    return found.length === 0 ? [] : [{ title, items: [...named, ...more] }];
+    const contentName = l10n.t('the list of all {state} objects ({count})', {
+      state: stateText(state),
+      count: numberText(found.length),
+    });
+    return found.length === 0 ? [] : [{ title, contentName, items: [...named, ...more] }];
   });
 }
 

@@ -6,6 +6,7 @@ import {
   type UnreadableReason,
   unreadableEvidence,
 } from '#core/encryption/auditReport';
+import { giveKeysText } from '#report/encryptionAdvice';
 import { firstNames, numberText, numberTexts, shortened } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
 import { goodIfSeen } from '#report/verdict';
@@ -241,9 +242,7 @@ function proofText({ total }: AuditReport, proof: Proof, { hasConfiguration }: V
     return '';
   }
   if (!hasConfiguration) {
-    return l10n.t(
-      'Set the EncryptionConfiguration of the API servers to check the encrypted objects and to find old keys.',
-    );
+    return l10n.t('To check the encrypted objects and to find old keys, {0}.', giveKeysText());
   }
   if (decrypted === encrypted) {
     return l10n.t('All encrypted objects were decrypted with the configuration.');

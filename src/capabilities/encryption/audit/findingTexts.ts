@@ -10,6 +10,7 @@ import {
 } from '#core/encryption/auditReport';
 import { keyText } from '#core/keyspace/keyText';
 import { objectCommands } from '#core/kubernetes/kubectlCommands';
+import { giveKeysText } from '#report/encryptionAdvice';
 import { patient } from '#report/etcdctlCommand';
 import { describeLastResort } from '#report/lastResort';
 import { firstNames, numberText, shortened } from '#report/messageText';
@@ -221,7 +222,8 @@ function texts(): Texts {
       'First add the resource to the EncryptionConfiguration of every API server, with an encrypting provider first. Then rewrite these objects.',
     ),
     notSet: l10n.t(
-      'Other objects are encrypted, so the API servers already have an EncryptionConfiguration. Choose it to see the next steps. A new one without its keys would make the encrypted objects unreadable.',
+      'Other objects are encrypted, so the API servers already have an EncryptionConfiguration. Do not write a new one: without the existing keys, the encrypted objects would be unreadable. To see the next steps, {0}.',
+      giveKeysText(),
     ),
     unknown: l10n.t(
       'Give every API server an EncryptionConfiguration that has an encrypting provider first. Then rewrite these objects.',

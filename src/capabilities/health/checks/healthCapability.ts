@@ -8,7 +8,7 @@ import { sshHosts } from '#report/connectionConfiguration';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { findBackupFacts } from './backupFacts';
 import { type HealthOutcome, healthExport } from './healthOutcome';
-import { type HealthButton, healthReport } from './healthReportView';
+import { type HealthButton, healthText } from './healthReportView';
 import { findObjectProblems } from './objectProblems';
 import { parseThresholds } from './thresholdSetting';
 
@@ -29,7 +29,7 @@ const input = inputOf({
     'operation',
     'security',
   ),
-  all: field.flag(l10n.t('Also lists the notes, and the checks that have passed.')),
+  all: field.flag(l10n.t('Also lists the notes, all explanations, and the checks that have passed.')),
 });
 
 /** The input of a front end that stays connected. */
@@ -70,6 +70,6 @@ export const healthCapability: Capability<
     const facts = { ...collected, ...ofKeys, ...(backups && { backups }) };
     return { kind: 'examined', configuration, facts, nodes, report: evaluateHealth(facts, thresholds, only, earlier) };
   },
-  report: outcome => healthReport(outcome, { wording: { connections: { all: [outcome] } } }),
+  report: outcome => healthText(outcome, { wording: { connections: { all: [outcome] } } }),
   formats: [jsonFormat(l10n.t('all facts and the result of each check'), healthExport)],
 };

@@ -70,6 +70,18 @@ export function healthReport(outcome: HealthOutcome, options: ReportOptions): Re
   };
 }
 
+/** Returns the report for a terminal, which omits the details of what can wait if they do not fit. */
+export function healthText(outcome: HealthOutcome, options: ReportOptions): ReportView<HealthButton> {
+  const view = healthReport(outcome, options);
+  if (outcome.kind === 'unreached' || judgeClusterCondition(outcome.facts).outage) {
+    return view;
+  }
+  const sections = view.sections.map(section =>
+    section.findings ? { ...section, isBrief: true } : { ...section, isBackground: section.table !== undefined },
+  );
+  return { ...view, sections };
+}
+
 /** Returns the report for a tab, which folds the details of what can wait, and never calls an outdated result good. */
 export function healthPage(outcome: HealthOutcome, options: ReportOptions): ReportView<HealthButton> {
   const { secondVerdict: _, ...view } = healthReport(outcome, options);
@@ -214,7 +226,9 @@ function noteSection(views: readonly CheckView[]): readonly ReportSection[] {
     }),
   );
   const title = notes.length === 1 ? l10n.t('1 note') : l10n.t('{count} notes', { count: numberText(notes.length) });
-  return findings.length === 0 ? [] : [{ title, isFolded: true, isOptional: true, findings }];
+  return findings.length === 0
+    ? []
+    : [{ title, isFolded: true, isOptional: true, contentName: l10n.t('the notes'), findings }];
 }
 
 /** Returns the checks without a result, grouped by reason. */
@@ -225,7 +239,9 @@ function unknownSection(views: readonly CheckView[]): readonly ReportSection[] {
   );
   const title =
     unknown.length === 1 ? l10n.t('1 unknown') : l10n.t('{count} unknown', { count: numberText(unknown.length) });
-  return items.length === 0 ? [] : [{ title, isFolded: true, items }];
+  return items.length === 0
+    ? []
+    : [{ title, isFolded: true, contentName: l10n.t('the checks without a result'), items }];
 }
 
 function passedSection({ facts }: HealthResult, views: readonly CheckView[]): readonly ReportSection[] {
@@ -245,6 +261,7 @@ function passedSection({ facts }: HealthResult, views: readonly CheckView[]): re
     {
       title: passed.length === 1 ? l10n.t('1 passed') : l10n.t('{count} passed', { count: numberText(passed.length) }),
       isOptional: true,
+      contentName: l10n.t('the checks that have passed'),
       isFolded: true,
       ...(absent.size > 0 && {
         text: [l10n.t('Members that are not reachable are not included:'), ' ', ...codes([...absent]), '.'],

@@ -201,7 +201,7 @@ function unusedView(endpoint: EndpointFacts, facts: ClusterFacts, context: ViewC
         nameCommand('health'),
       )
     : l10n.t(
-        'All members were found at other addresses. If the member at this one was replaced or removed, edit the connection.',
+        'All members were found at other addresses. If the member at this one was replaced or removed, stop using its endpoint.',
       );
   return { ...view, notes: [...view.notes, { level: 'warning', text }] };
 }

@@ -59,16 +59,19 @@ function membersReport({ name, view: { facts, quorum, problem = '', members, til
     ...(quorum?.notes ?? []).map(note => finding(l10n.t('Quorum'), note)),
     ...members.flatMap(member => member.notes.map(note => finding(member.name, note))),
   ];
-  const table = buildTable(members, [
-    { title: l10n.t('Member'), cell: member => member.name },
-    { title: 'ID', cell: member => member.id },
-    { title: l10n.t('State'), cell: member => (member.reach === 'reachable' ? member.roleText : member.reachText) },
-    { title: l10n.t('Version'), cell: member => member.facts.version.text },
-    { title: l10n.t('Size'), cell: member => member.facts.size.text, isNumber: true },
-    { title: l10n.t('Quota'), cell: member => member.facts.quota.text },
-    { title: l10n.t('Lag'), cell: member => member.facts.lag.text, isNumber: true },
-    { title: l10n.t('Endpoint'), cell: member => member.endpoints[0] ?? '' },
-  ]);
+  const table = {
+    keepsRows: true,
+    ...buildTable(members, [
+      { title: l10n.t('Member'), cell: member => member.name },
+      { title: 'ID', cell: member => member.id },
+      { title: l10n.t('State'), cell: member => (member.reach === 'reachable' ? member.roleText : member.reachText) },
+      { title: l10n.t('Version'), cell: member => member.facts.version.text },
+      { title: l10n.t('Size'), cell: member => member.facts.size.text, isNumber: true },
+      { title: l10n.t('Quota'), cell: member => member.facts.quota.text },
+      { title: l10n.t('Lag'), cell: member => member.facts.lag.text, isNumber: true },
+      { title: l10n.t('Endpoint'), cell: member => member.endpoints[0] ?? '' },
+    ]),
+  };
   // The dashboard shows a full database as a red bar. A table has no bars, so the verdict reports it.
   const [fullest] = ['bad', 'warning'].flatMap(each => members.filter(member => member.facts.quota.level === each));
   return {

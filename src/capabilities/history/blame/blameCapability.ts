@@ -15,7 +15,7 @@ import { keyFromInput } from '#report/keyInput';
 import { numberText, shortened } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
-import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../../listed';
+import { collectPage, firstOfPage, headlineWithPage, type Listed, pageFields, pageText } from '../../listed';
 import { namespaceFields, objectField } from '../../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcSpanText } from '../../timeSpanTexts';
@@ -106,6 +106,7 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
     };
   },
   report: blameReport,
+  keepFirst: (blame, count) => ({ ...blame, fields: firstOfPage(blame.fields, count) }),
   fails: ({ fields }) => fields.total === 0,
   formats: [jsonFormat(l10n.t('each field, with its managers and values'), blameJson)],
 };

@@ -19,14 +19,14 @@ import { findKeyEnds } from '../../keyEnds';
 import { knownRegistries, lacksNamespace } from '../../knownRegistries';
 import { describeLogCopy } from '../../logCopy';
 import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
-import { parseRevision, parseTime, resolveRevision } from '../../resolveRevision';
+import { countFromFileEnd, parseRevision, parseTime, resolveRevision } from '../../resolveRevision';
 import { timeOfRevision } from '../../revisionTimes';
 import type { Source } from '../../source';
 import { sourceFacts } from '../../sourceFacts';
 import { sourceGaps } from '../../sourceGaps';
 import { auditGaps } from '../auditUsers';
 import { timelineReport } from './timelineTab';
-import { gapTexts, maxLines, type Timeline, type TimelineButton } from './whatChangedView';
+import { gapTexts, keepFirstLines, maxLines, type Timeline, type TimelineButton } from './whatChangedView';
 
 const input = inputOf({
   ...earlierStateFields(),
@@ -53,6 +53,7 @@ export const whatChangedCapability: Capability<'keyspace', TimelineInput, Timeli
   input,
   run: (source, given, context) => readTimeline(source, given, context),
   report: timelineReport,
+  keepFirst: keepFirstLines,
   formats: [jsonFormat(l10n.t('the lines, with their first writes'), timelineJson)],
 };
 
@@ -92,12 +93,17 @@ export async function readTimeline(
     throw new EtcdscopeError('input.noEarlierState');
   }
   const registries = await knownRegistries(source.reader);
-  const start = await resolveStart(source, earlier, asked.since, context);
+  const start = await resolveStart(
+    source,
+    earlier,
+    earlier ? asked.since : await countFromFileEnd(source, asked.since, context),
+    context,
+  );
   const { since, sinceTime, earlierTime } = start;
   const timeline = await whatChanged(history, {
     ...asked,
     since,
-    until: await resolveBound(source.reader, asked.until, signal),
+    until: await resolveBound(source.reader, await countFromFileEnd(source, asked.until, context), signal),
     signal,
     progress,
     ...about,

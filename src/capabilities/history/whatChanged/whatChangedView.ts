@@ -7,8 +7,10 @@ import type { Waiting } from '#core/inspection/findWaiting';
 import { keyText } from '#core/keyspace/keyText';
 import type { ButtonAbout, PlainButton, RefineButton } from '#report/buttons';
 import { unrecordedReason } from '#report/changeWords';
-import { atRevision, firstNames, nameText, numberText } from '#report/messageText';
+import { atRevision, firstNames, nameText, numberText, numberTexts } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import type { ReportAction, ReportFinding, ReportSection, ReportView } from '#report/reportView';
+import { withoutPeriod } from '#report/sentences';
 import type { Level } from '#report/verdict';
 import {
   actionText,
@@ -37,6 +39,8 @@ export interface Timeline extends ChangeTimeline, Waiting {
   /** The object that was asked about. */
   readonly focus?: string | undefined;
   readonly focusKind?: string | undefined;
+  /** For a workload. */
+  readonly focusReplicas?: { readonly ready: number; readonly wanted: number } | undefined;
   /** True for a Pod that is ready. */
   readonly isFocusReady?: true | undefined;
   /** True if it is encrypted, compressed or corrupted. */
@@ -76,6 +80,8 @@ export type TimelineButton =
   | ButtonAbout<'compareWrite' | 'browseWrite' | 'revertWrite' | 'restoreDeleted', TimelineWrite>;
 
 interface TimelineViewOptions {
+  /** True to leave the numbers of writes and of lines to the caller, which prints them after the answer. */
+  readonly omitsCounts?: boolean;
   readonly timeText?: (time: number) => string;
   /** The button of the line that counts the changes without recorded trouble. */
   readonly unfold?: ReportAction<TimelineButton>;
@@ -128,7 +134,12 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
       })),
     },
     (timeline.journal?.length ?? 0) > 0 && journalSection(timeline.journal ?? [], timeText),
-    lines.length > 0 && { title: l10n.t('How to Read This'), isFolded: true, text: [readingTexts(timeline).join(' ')] },
+    lines.length > 0 && {
+      title: l10n.t('How to Read This'),
+      contentName: l10n.t('the explanations'),
+      isFolded: true,
+      text: [readingTexts(timeline).join(' ')],
+    },
   ];
   return {
     title: chooseTitle(timeline),
@@ -145,7 +156,10 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
       day !== undefined && otherDays.length === 0 && `${day} UTC`,
     ]),
     ...(notice !== '' && { notice: [notice] }),
-    verdict: decideVerdict(timeline),
+    verdict: decideVerdict(
+      timeline,
+      look.omitsCounts ? [] : [...writeCountTexts(timeline), ...lineCountTexts(timeline)],
+    ),
     sections: sections.filter(section => section !== false),
     actions: [],
   };
@@ -168,7 +182,7 @@ export function hasMomentBefore({ isDifference, source }: Timeline, { cause }: T
 
 /** Returns the report for a terminal or an agent. A tab has a button in each line instead of the commands. */
 export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
-  const view = whatChangedView(timeline);
+  const view = whatChangedView(timeline, { omitsCounts: true });
   // Anything else is undone by restoring one object.
   const losses = timeline.lines.filter(
     line => isLoss(line) && !line.cause.existsAgain && line.role !== 'repair' && hasMomentBefore(timeline, line),
@@ -180,25 +194,37 @@ export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
     commands: [`(umask 077; ${timeline.logCopy}); etcdscope changes --wal member.tgz`],
   };
   const offers = presentItems([
-    ...beforeThisSections(timeline.source, timeline.files, moments),
+    // For a cluster, this must be done before the next compaction. A file can wait.
+    ...beforeThisSections(timeline.source, timeline.files, moments).map(section => ({
+      ...section,
+      isBackground: timeline.files.length > 0,
+    })),
     timeline.logCopy ? fetching : undefined,
   ]);
-  const more =
-    timeline.omittedLines > 0 && timeline.lines.length < maxLines
-      ? ` ${l10n.t('To list more, add {0}.', `--limit ${Math.min(maxLines, timeline.lines.length + timeline.omittedLines)}`)}`
-      : '';
-  const verdict = { ...view.verdict, detail: `${view.verdict.detail}${more}` };
+  const limit = Math.min(maxLines, timeline.lines.length + timeline.omittedLines);
+  const more = limit > timeline.lines.length && l10n.t('To list more, add {0}.', `--limit ${limit}`);
+  const page = presentItems([...lineCountTexts(timeline), more]).join(' ');
+  const { cause, alarming } = chooseHeadline(timeline);
+  const isOfHeadline = (at: number) => [cause, alarming].some(line => line && line === timeline.lines[at]);
+  const sections = view.sections.map((section, at): ReportSection<TimelineButton> => {
+    if (at > 0 || timeline.lines.length === 0) {
+      return { ...section, isBrief: true, isBackground: at > 0 };
+    }
+    const findings = section.findings?.map((each, index) => ({ ...each, isUrgent: isOfHeadline(index) })) ?? [];
+    return { ...section, isBrief: true, findings, ...(page !== '' && { text: [page] }) };
+  });
+  const facts = [...view.facts, ...writeCountTexts(timeline).map(withoutPeriod)];
   const effects = timeline.mayHaveAffectedOthers && {
     title: l10n.t('Next Step'),
     text: [
       l10n.t('To search the other namespaces for effects of a change, run this command again with {0}.', '--effects'),
     ],
   };
-  return { ...view, verdict, sections: presentItems([effects, ...view.sections.toSpliced(1, 0, ...offers)]) };
+  return { ...view, facts, sections: presentItems([effects, ...sections.toSpliced(1, 0, ...offers)]) };
 }
 
 /** The headline is the worst problem. */
-function decideVerdict(timeline: Timeline): ReportView['verdict'] {
+function decideVerdict(timeline: Timeline, counts: readonly string[]): ReportView['verdict'] {
   const { focus } = timeline;
   const headline = chooseHeadline(timeline);
   const { alarming, worst, isDrain } = headline;
@@ -207,7 +233,9 @@ function decideVerdict(timeline: Timeline): ReportView['verdict'] {
     ...adviseOnSpan(timeline, headline),
     ...explainMissingChanges(timeline, headline),
     ...describeOtherFindings(timeline, headline),
-    ...extentTexts(timeline),
+    ...describeReadNamespaces(timeline),
+    ...presentItems([timeline.omitsEarlierProblem && l10n.t('Trouble that began before this span can be missing.')]),
+    ...counts,
   ].join(' ');
   const level = rateTimeline(timeline, headline);
   if (timeline.unknownNamespace !== undefined) {
@@ -253,7 +281,7 @@ function describeAlarmingLine({ focus, focusState }: Timeline, line: TimelineLin
   }
   return line.cause.neededBy
     ? l10n.t('{focus} is healthy now, but depends on something that is gone: {change}', { focus, change })
-    : l10n.t('{focus} appears healthy, but its status can be outdated: {change}', { focus, change });
+    : l10n.t('{focus} appears healthy, but its status can be outdated', { focus });
 }
 
 function describeWorstProblem(timeline: Timeline, worst: TimelineProblem): string {
@@ -289,7 +317,11 @@ function rateTimeline({ lines, focus }: Timeline, { isUnhealthy, stopped }: Head
 
 function explainHeadline(timeline: Timeline, { alarming, worst, cause, isDrain }: Headline): readonly string[] {
   const user = alarming?.cause.neededBy;
+  const { focus, focusState, focusReplicas } = timeline;
   return presentItems([
+    !worst && focusReplicas && l10n.t('{ready} of {wanted} replicas are ready.', numberTexts(focusReplicas)),
+    // The headline of such an object does not name the line.
+    focus !== undefined && !focusState && alarming && !user && `${briefText(alarming)}.`,
     timeline.followsRestore &&
       l10n.t(
         'This cluster was restored, probably without raising its revision, so controllers can miss changes. Run the health check.',
@@ -350,7 +382,8 @@ function describeOtherFindings(timeline: Timeline, { stopped, alarming, worst, c
   const others = problems.length + omittedProblems - (worst ? 1 : 0);
   const risky = worst && !worst.isOver ? undefined : lines.find(({ cause }) => cause.trafficRisk);
   return presentItems([
-    others > 0 && l10n.t('Other problems: {0}.', numberText(others)),
+    others === 1 && l10n.t('There is 1 other problem.'),
+    others > 1 && l10n.t('There are {0} other problems.', numberText(others)),
     focus !== undefined && !worst && l10n.t('etcd does not record failed requests or slow responses.'),
     ...(risky ? [`${briefText(risky)}.`, ...trafficRiskTexts(risky.cause)] : []),
     stopped && stopped !== cause && stopped !== alarming && l10n.t('Also found: {0}.', briefText(stopped)),
@@ -365,19 +398,23 @@ function canBeTrigger({ evidence, path, cause }: TimelineLine): boolean {
   return evidence === 'related' && (path?.at(-1)?.edge === 'belongsTo' || cause.action === 'rewritten');
 }
 
-/** Returns how much was read, and what is omitted. */
-function extentTexts(timeline: Timeline): readonly string[] {
-  const { lines, omittedLines, focus } = timeline;
-  return presentItems([
-    ...describeReadNamespaces(timeline),
-    timeline.omitsEarlierProblem && l10n.t('Trouble that began before this span can be missing.'),
-    // These numbers are from before the filters.
-    ...(focus === undefined && timeline.filters.length === 0
-      ? [describeWriteCount(timeline), ...routineTexts(timeline)]
-      : []),
-    omittedLines > 0 &&
-      l10n.t('{0} of {1} lines are shown.', numberText(lines.length), numberText(lines.length + omittedLines)),
-  ]);
+function writeCountTexts(timeline: Timeline): readonly string[] {
+  // These numbers are from before the filters.
+  const isWhole = timeline.focus === undefined && timeline.filters.length === 0;
+  return isWhole ? [describeWriteCount(timeline), ...routineTexts(timeline)] : [];
+}
+
+function lineCountTexts({ lines, omittedLines }: Timeline): readonly string[] {
+  const counts = [lines.length, lines.length + omittedLines].map(count => numberText(count));
+  return omittedLines > 0 ? [l10n.t('{0} of {1} lines are shown.', ...counts)] : [];
+}
+
+/** Keeps every line that is a warning or that the headline can be about. */
+export function keepFirstLines(timeline: Timeline, count: number): Timeline {
+  const lines = timeline.lines.filter(
+    (line, at) => at < count || chooseLevel(line) !== 'information' || line.role || line.cause.trafficRisk,
+  );
+  return { ...timeline, lines, omittedLines: timeline.omittedLines + timeline.lines.length - lines.length };
 }
 
 function describeReadNamespaces({ readNamespaces, problems, mayHaveAffectedOthers }: Timeline): readonly string[] {
@@ -394,8 +431,8 @@ function describeReadNamespaces({ readNamespaces, problems, mayHaveAffectedOther
   }
   const skipped =
     problems.length > 0
-      ? l10n.t('The others were skipped: the History of the cluster (etcdscope changes) reads them.')
-      : l10n.t('Effects on the others were not checked: the History of the cluster (etcdscope changes) reads them.');
+      ? l10n.t('The others were skipped: {0} reads them.', nameCommand('changes'))
+      : l10n.t('Effects on the others were not checked: {0} reads them.', nameCommand('changes'));
   return [read, skipped];
 }
 
@@ -513,14 +550,14 @@ function findingOf(
     title: `${whenText(timeline, line, timeText)} · ${causeText(line)}`,
     items: [],
     paragraphs: presentItems([
-      role && labeled(roleText(role), firstNames(problems, namedProblems, objectProblemText)),
+      role && { ...labeled(roleText(role), firstNames(problems, namedProblems, objectProblemText)), isEssential: true },
       isCause && through && labeled(l10n.t('Through'), objectProblemText(through)),
       isCause && labeled(l10n.t('Why'), pathToCauseText(line)),
       ...(isCause ? reasons.flatMap(messageOf) : []),
       ...(isCause && cause.object?.kind === 'Service' && !through ? selectorOf(problems[0]) : []),
       isCause && trigger && labeled(l10n.t('Trigger'), [...when, causeText(trigger)].join(' · ')),
-      cause.neededBy && labeled(l10n.t('Still used by'), objectText(cause.neededBy)),
-      ...trafficRiskTexts(cause).map(text => labeled(l10n.t('Note'), text)),
+      cause.neededBy && { ...labeled(l10n.t('Still used by'), objectText(cause.neededBy)), isEssential: true },
+      ...trafficRiskTexts(cause).map(text => ({ ...labeled(l10n.t('Note'), text), isEssential: true })),
       ...effectTexts(line, timeline).map(({ label, text }) => labeled(label, text)),
       isTooEarly && labeled(l10n.t('Before the requested time'), tooEarly),
       isCause && isUnrecorded(cause) && !cause.isRecorded && labeled(l10n.t('Writer'), unrecordedReason(cause.fields)),

@@ -8,7 +8,7 @@ import { readKey } from '#core/keyspace/readKey';
 import { isCompressedObject } from '#core/kubernetes/compressedStorage';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { isUndecodable } from '#core/kubernetes/fieldTypes';
-import { textAt } from '#core/kubernetes/json';
+import { type JsonValue, numberAt, textAt } from '#core/kubernetes/json';
 import { kindOfKey } from '#core/kubernetes/objectKinds';
 import { objectOfKey } from '#core/kubernetes/registryObjects';
 import { registryOfKey } from '#core/kubernetes/registryPath';
@@ -24,6 +24,7 @@ import { currentStore, type Source } from '../../source';
 import { timelineReport } from './timelineTab';
 import { readTimeline, whatChangedCapability } from './whatChangedCapability';
 import type { Timeline, TimelineButton } from './whatChangedView';
+import { keepFirstLines } from './whatChangedView';
 
 const { since, until, all, limit } = whatChangedCapability.input.fields;
 
@@ -85,10 +86,12 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
       ...timeline,
       focus: objectText({ ...object, kind }),
       focusKind: kind,
+      focusReplicas: countReplicas(kind, state),
       isFocusReady: (kind === 'Pod' && isConditionTrue(state ?? null, 'Ready')) || undefined,
     };
   },
   report: timelineReport,
+  keepFirst: keepFirstLines,
   // What is missing of the history is named, and is no failure of the object.
   fails: ({ problems, lines, isFocusUnread, isFocusUndecodable }) =>
     isFocusUnread === true ||
@@ -97,6 +100,14 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     lines.some(({ cause }) => cause.neededBy || isStoppedController(cause)),
   formats: whatChangedCapability.formats,
 };
+
+function countReplicas(kind: string | undefined, state: JsonValue | undefined): Timeline['focusReplicas'] {
+  const wanted = numberAt(state, 'spec', 'replicas');
+  const isWorkload = ['Deployment', 'StatefulSet', 'ReplicaSet'].includes(kind ?? '');
+  return isWorkload && wanted !== undefined
+    ? { ready: numberAt(state, 'status', 'readyReplicas') ?? 0, wanted }
+    : undefined;
+}
 
 /** No write shows a restore. The members are asked only if the changes leave a doubt. */
 async function followsRestore(source: Source, { problems, lines }: Timeline, { signal }: RunContext): Promise<boolean> {

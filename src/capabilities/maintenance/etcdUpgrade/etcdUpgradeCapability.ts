@@ -35,6 +35,7 @@ export const etcdUpgradeCapability: Capability<'cluster', UpgradeInput, EtcdUpgr
   description: l10n.t('Says whether the members can change to a different minor release, and lists the steps.'),
   needs: 'cluster',
   effect: 'reads',
+  isNeverShortened: true,
   input: inputOf({
     release: argument(
       required(field.text(l10n.t('The minor release of etcd to change to, such as 3.6.'), minorRelease)),

@@ -7,6 +7,7 @@ import type { PlainButton } from '#report/buttons';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { etcdctlCommand } from '#report/etcdctlCommand';
 import { counted } from '#report/foundObjects';
+import { frontEnd } from '#report/frontEnd';
 import { nameText } from '#report/messageText';
 import { describeNodeStep } from '#report/nodeStepTexts';
 import {
@@ -159,9 +160,13 @@ function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection<EtcdU
   const texts = {
     flags: {
       title: l10n.t('The flags of the members'),
-      text: l10n.t(
-        'etcd does not start with a flag that it does not know. Choose the manifest, unit file or configuration file of each member: on kubeadm, a copy of `/etc/kubernetes/manifests/etcd.yaml`.',
-      ),
+      text: frontEnd.isTerminal
+        ? l10n.t(
+            'etcd does not start with a flag that it does not know. Compare the flags of each member with `etcd --help` of the new release. On kubeadm, they are in `/etc/kubernetes/manifests/etcd.yaml`.',
+          )
+        : l10n.t(
+            'etcd does not start with a flag that it does not know. Choose the manifest, unit file or configuration file of each member: on kubeadm, a copy of `/etc/kubernetes/manifests/etcd.yaml`.',
+          ),
       commands: [],
       action: { id: 'checkFiles', label: l10n.t('Check Files…') },
     },

@@ -6,6 +6,7 @@ import type { CustomResourceVersions } from '#core/inspection/storedVersions';
 import { objectCommands } from '#core/kubernetes/kubectlCommands';
 import { isResourceName } from '#core/kubernetes/registryObjects';
 import { compressedObjectsText } from '#report/compressedTexts';
+import { giveKeysText } from '#report/encryptionAdvice';
 import { counted, type FoundObjects, keyItems, maxNamed } from '#report/foundObjects';
 import { shownKey } from '#report/keyInput';
 import { andMore, numberText } from '#report/messageText';
@@ -87,7 +88,8 @@ function explainUnknown(count: number, compressed: number): readonly string[] {
   if (compressed === 0) {
     return [
       l10n.t(
-        'They cannot be decoded, or are encrypted at rest with a key that this connection does not have. If they are encrypted, set the EncryptionConfiguration of the connection and check again.',
+        'They cannot be decoded, or are encrypted at rest with a key that this connection does not have. If they are encrypted, {0}, and check again.',
+        giveKeysText(),
       ),
     ];
   }

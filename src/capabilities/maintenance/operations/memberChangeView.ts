@@ -127,7 +127,7 @@ function resultVerdict(plan: MemberPlan, report: PlanReport): ReportView['verdic
       ? stepView(last, undefined, plan).detail.join('')
       : l10n.t('It took {time}.', { time: millisecondsText(report.endedAt - report.startedAt) }),
     votes.voters === 2 && l10n.t('Two members tolerate no failures. Add a third one.'),
-    plan.changesEndpoints && l10n.t('Edit the connection, so that its endpoints are those of the members.'),
+    plan.changesEndpoints && l10n.t('Update the endpoints that you connect to, so that they are those of the members.'),
   ]).join(' ');
   const done = { sentence: l10n.t('Done. {votes}', { votes: votesText(votes) }), detail };
   return votes.voters === 2 && absent.length === 0

@@ -38,7 +38,7 @@ function ownVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
   const main = mainArea(root);
   const share = main ? main.bytes / root.bytes : 0;
   const largest = main
-    ? l10n.t('{name} takes {share} of {size}', {
+    ? l10n.t('{name} takes {share} of the {size} of current keys', {
         name: nameText(shownKey(main.key)),
         share: shareText(share, textLanguage),
         size: bytesText(root.bytes),
@@ -87,10 +87,11 @@ function ownVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
   }
   if (used < roomyQuotaUse && (left ?? soon) >= soon) {
     const sizes = { size: bytesText(size), quota: bytesText(quota) };
-    const detail = details(`${largest}.`, others, forecast);
+    const remainder = l10n.t('The rest of the file is older revisions, indexes and free pages.');
+    const detail = details(`${largest}.`, others ?? remainder, forecast);
     return goodIfSeen(
       database.isCertain === true && !analysis.isPartial && !report.isIncomplete,
-      { sentence: l10n.t('{size} of {quota}: nothing to do', sizes), detail },
+      { sentence: l10n.t('{size} on disk, of a quota of {quota}: nothing to do', sizes), detail },
       { level: 'information', sentence: file, detail },
     );
   }

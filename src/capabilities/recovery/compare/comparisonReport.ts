@@ -188,6 +188,7 @@ function keySection(differences: Differences, medium: Medium | undefined): Secti
       { id: 'askKeys', label: l10n.t('Select Keys…') },
     ],
     table: {
+      keepsRows: true,
       ...buildTable(rows, [
         { title: l10n.t('Key'), cell: row => [{ code: rowName(row) }] },
         { title: l10n.t('Difference'), cell: row => differenceText(differences, row) },

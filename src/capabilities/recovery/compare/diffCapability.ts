@@ -13,9 +13,9 @@ import { gapSentence } from '../../completeness';
 import { dumpFormatField } from '../../dumpFile';
 import { atField, isNamed, namedKey, revisionOfKey } from '../../keyContent';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
-import { pageFields } from '../../listed';
+import { firstOfPage, pageFields } from '../../listed';
 import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
-import { resolveRevision } from '../../resolveRevision';
+import { countFromFileEnd, resolveRevision } from '../../resolveRevision';
 import { areDifferentClusters } from '../../sameCluster';
 import { type Source, sourceAt } from '../../source';
 import { type ComparedSource, listComparison } from './compareSources';
@@ -84,6 +84,7 @@ export const diffCapability: Capability<'keyspace', DiffInput, Differences, Comp
     return describeRows(differences, sides, context);
   },
   report: comparisonReport,
+  keepFirst: (differences, count) => ({ ...differences, rows: firstOfPage(differences.rows, count) }),
   fails: ({ rows }) => rows.total > 0,
   formats: [jsonFormat(l10n.t('the keys, with their changed fields'), differencesData)],
 };
@@ -102,8 +103,9 @@ async function openLeft(source: Source, { request, from, since }: DiffInput, con
 }
 
 async function resolveRequest(sides: Sides, given: DiffInput, context: RunContext): Promise<ComparisonRequest> {
+  const since = given.from === undefined ? await countFromFileEnd(sides.left, given.since, context) : given.since;
   const [left, right] = await Promise.all([
-    resolveSide(sides.left, given.since, context),
+    resolveSide(sides.left, since, context),
     resolveSide(sides.right, given.at, context),
   ]);
   const prefix = given.prefix === undefined ? choosePrefix(sides, context) : prefixFromInput(given.prefix);

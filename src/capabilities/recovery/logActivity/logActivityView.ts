@@ -109,7 +109,7 @@ export function logActivityView(content: LogActivityContent): ReportView {
         cell: ({ sorted }) => revisionText(revisionBefore(sorted, content.requests), sorted[0]?.isEstimate ?? false),
         isNumber: true,
       },
-      { title: l10n.t('Time'), cell: ({ sorted }) => utcSpanText(timeOf(sorted, known)) },
+      { title: l10n.t('Time'), cell: ({ sorted }) => utcSpanText(timeOf(sorted, known)), isDetail: true },
       { title: l10n.t('What'), cell: ({ keys }) => contentsOf(keys) },
     ]),
   };

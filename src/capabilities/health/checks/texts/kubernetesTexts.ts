@@ -216,7 +216,7 @@ export function kubernetesTexts() {
       ),
       advice: () => ({
         text: l10n.t(
-          'Check in the tree whether the number is expected and who owns the objects. Common causes are old ReplicaSets, Jobs and Helm releases.',
+          'Check whether the number is expected and who owns the objects. Common causes are old ReplicaSets, Jobs and Helm releases.',
         ),
       }),
       usualRemedies: [],

@@ -137,7 +137,7 @@ describe('the problems of an invented incident', () => {
     const about = { focus: 'Deployment shop/web', source: { name: '', revision: 1n }, filters: [], files: [] };
     const { verdict } = whatChangedView({ ...found, ...about } as unknown as Timeline);
     assert.match(
-      `${verdict.level} ${verdict.sentence}`,
+      `${verdict.level} ${verdict.sentence}: ${verdict.detail}`,
       /^warning Deployment shop\/web appears healthy, but its status can be outdated: Lease kube-system\S+ was not renewed/,
     );
   });
