@@ -39,7 +39,7 @@ async function runCommand(): Promise<void> {
 
 /** Each command uses different code. A wrong guess, such as the value of an option, only costs time. */
 function nameCache(): string {
-  const commands = new Set([...examples.keys()].map(name => name.split(' ')[0]));
+  const commands = new Set([...examples.keys(), 'del', 'endpoint'].map(name => name.split(' ')[0]));
   const command = words.find(word => commands.has(word)) ?? 'other';
   return words.some(word => /^--(snapshot|wal)\b/.test(word)) ? `${command}-file` : command;
 }

@@ -12,6 +12,7 @@ import type { AnyCapability, InputField, Sources } from '#capabilities/capabilit
 import type { ClusterChange } from '#capabilities/clusterChange';
 import { optionName } from '#capabilities/commandText';
 import { capabilities } from '#capabilities/index';
+import { maxLimit } from '#capabilities/listed';
 import { type Opened, prepareRun } from '#capabilities/runCapability';
 import type { Source } from '#capabilities/source';
 import { bytesFromText } from '#core/base/bytes';
@@ -29,7 +30,6 @@ import type { Level } from '#report/verdict';
 import { htmlOfReport } from '#report/writers/reportHtml';
 import { junitOfReport } from '#report/writers/reportJunit';
 import { markdownOfReport } from '#report/writers/reportMarkdown';
-import { textOfReport } from '#report/writers/reportText';
 import type { DigestTiming } from '#sources/openFileSource';
 import { applyChange, reportInterrupted } from './applyInTerminal';
 import { checkOutputs } from './checkOutputs';
@@ -37,10 +37,12 @@ import { refuseConvertedArguments } from './convertedArguments';
 import { areDataDirectories, collectDiagnostics, openNamedNodes } from './diagnostics';
 import { openNamedBackups } from './namedBackups';
 import { clusterOfOptions } from './openedSources';
+import { printPreviousValues } from './previousValues';
 import { exitCodes, type Session } from './session';
 import { namesCluster } from './sourceOptions';
 import { UsageError } from './terminal';
 import { createTerminalHost } from './terminalHost';
+import { formatForTerminal } from './terminalReport';
 
 /**
  * For each command, the function that loads its capability and adds its options. It runs only when the command is used.
@@ -52,6 +54,7 @@ interface Options extends Readonly<Record<string, unknown>> {
   readonly out?: string;
   readonly failOn?: 'warning' | 'error';
   readonly yes?: boolean;
+  readonly prevKv?: boolean;
   readonly from?: readonly string[];
   readonly auditLog?: readonly string[];
 }
@@ -69,10 +72,12 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
   const positional = fields.filter(([, { isArgument }]) => isArgument);
   // A name can have two words, as in `get deploy web`.
   const naming = positional.length === 1 ? positional[0]?.[1].naming : undefined;
+  const takesList = positional.at(-1)?.[1].type === 'texts';
   const compares = positional[0]?.[1].type === 'source';
   command.description(description).allowExcessArguments(naming !== undefined || compares);
   for (const [name, field] of positional) {
-    command.argument(field.isRequired ? `<${name}>` : `[${name}]`, field.description);
+    const term = field.type === 'texts' ? `${name}...` : name;
+    command.argument(field.isRequired ? `<${term}>` : `[${term}]`, field.description);
   }
   if (needs === 'snapshot' || needs === 'file') {
     command.argument('[files...]', 'Instead of --snapshot and --wal.');
@@ -108,15 +113,21 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
       .choices(outputs)
       .default(capability.preferredStream ?? 'table'),
   );
-  // This is etcdctl's name for the same option. If its letter is taken, see `spellOutWriteOut`.
+  // This is etcdctl's name for the same option. If its letter is taken, see `createOptionFinder`.
   const letter = 'watch' in input.fields ? '' : '-w, ';
   command.addOption(new Option(`${letter}--write-out <format>`).choices(outputs).hideHelp());
   if (effect === 'changes') {
     command.option(
-      '--yes',
-      'Makes the change. Without it, or with --dry-run, only the consequences are printed. Production and many keys also require --confirm.',
+      '-y, --yes',
+      'Makes the change without a question. Without it, a terminal asks, and a script only gets the plan. Production and many keys also require --confirm.',
     );
+    if (capability.hasPreviousValues) {
+      command.option('--prev-kv', 'Afterwards, prints the keys and values as they were before.');
+    }
   } else {
+    if (!('all' in input.fields) && !capability.isNeverShortened) {
+      command.option('--all', 'Prints the whole report, instead of what fits one screen.');
+    }
     command.option('--out <file>', 'Writes the output to a file that only you can read, completely or not at all.');
     if (!capability.fails) {
       command.addOption(
@@ -132,9 +143,12 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
   command.action(async () => {
     const given = command.opts();
     const options: Options = { ...given, output: given.writeOut ?? given.output };
-    session.isJson = ['json', 'jsonl', 'record'].includes(options.output ?? '');
+    session.isJson = ['json', 'jsonl', 'record', 'etcdctl-json'].includes(options.output ?? '');
+    if (options.prevKv && options.output !== 'table') {
+      throw new UsageError('--prev-kv prints text, so it cannot be combined with a different format.');
+    }
     if (
-      (naming || given.file) &&
+      (naming || takesList || given.file) &&
       command.args.some(word => word !== word.trim() || word === '') &&
       (command.args.length > 1 || given.namespace || given.allNamespaces)
     ) {
@@ -158,12 +172,16 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
     const hasBoth = 'cluster' in input.fields && namesCluster(session.options);
     const values = {
       ...(hasBoth && { cluster: clusterOfOptions }),
+      // The `--all` of the command line also means the whole list. A field of that name has its own meaning.
+      ...(given.all && input.fields.skip && !input.fields.all && { limit: maxLimit }),
       ...given,
-      ...Object.fromEntries(positional.map(([name], at) => [name, args[at]])),
+      ...Object.fromEntries(
+        positional.map(([name, { type }], at) => [name, type === 'texts' ? args.slice(at) : args[at]]),
+      ),
     };
     refuseConvertedArguments(input.fields, values);
     const { wal = [], snapshot = [] } = hasBoth ? session.options : {};
-    const files = [...args.slice(positional.length), ...wal, ...snapshot];
+    const files = [...(takesList ? [] : args.slice(positional.length)), ...wal, ...snapshot];
     const isJoined = args !== command.args && naming !== 'query';
     const start = () => run(capability, { options, values, files, isJoined, session });
     // The protection slows down every promise in Node 20, so a command without an output file does not get it.
@@ -180,6 +198,8 @@ function optionOf(name: string, { type, description, choices, isRequired = false
     `${short}${optionName(name)}${value}`,
     isRequired ? `Required. ${description}` : description,
   );
+  // Otherwise, commander would take `--no-headers` for the negation of `--headers`.
+  option.negate = false;
   if (type === 'texts' || type === 'source') {
     option.argParser(collect);
   } else if (type === 'text' || type === 'file') {
@@ -417,11 +437,15 @@ async function answer(
       isEmpty = await deliver(chunks, invocation);
     });
     gaps.forEach(session.terminal.warn);
-    return gaps.length > 0 || (isEmpty && capability.fails) ? exitCodes.failed : exitCodes.good;
+    const isIncomplete = gaps.length > 0 && !capability.succeedsWithGaps;
+    return isIncomplete || (isEmpty && capability.fails) ? exitCodes.failed : exitCodes.good;
   }
   const found = await prepared.answer();
   if (capability.effect === 'changes') {
-    return applyChange(capability, found.result as ClusterChange, host, { ...options, output }, session);
+    const change = found.result as ClusterChange;
+    const printPrevious = (revision: bigint) => printPreviousValues(opened as Source, change, revision, host, session);
+    const answers = { ...options, output, printPrevious: options.prevKv ? printPrevious : undefined };
+    return applyChange(capability, change, host, answers, session);
   }
   return printAnswer(capability, found, invocation);
 }
@@ -438,12 +462,11 @@ async function printAnswer(
   const { report, result, gaps } = found;
   const isFailure = (level: Level) => level === 'bad' || (level === 'warning' && options.failOn === 'warning');
   const isFailed =
-    gaps.length > 0 ||
+    (gaps.length > 0 && !capability.succeedsWithGaps) ||
     report.hasFailed === true ||
     (capability.fails?.(result) ?? verdictsOf(report).some(({ level }) => isFailure(level)));
   const writers: Readonly<Record<string, () => string>> = {
-    table: () =>
-      textOfReport(report, { ...(options.out === undefined && terminal.text), showsAll: options.all === true }),
+    table: () => formatForTerminal(capability, found, options, terminal),
     yaml: () => writeYaml(JSON.parse(found.write('json'))),
     markdown: () => markdownOfReport(report),
     html: () => htmlOfReport(report),
@@ -465,8 +488,8 @@ async function printAnswer(
     }
     terminal.warn(error.message);
   }
-  // A report on the screen has shown them already.
-  if (!isOnScreen) {
+  // A report on the screen has shown them already. If the exit code does not say it, a script must still learn it.
+  if (!isOnScreen || (capability.succeedsWithGaps && !terminal.hasOneScreen)) {
     gaps.forEach(terminal.warn);
   }
   return isFailed ? exitCodes.failed : exitCodes.good;

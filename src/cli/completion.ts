@@ -1,17 +1,21 @@
 /**
- * Completes commands, options, connections and keys. The script of a shell calls `etcdscope complete WORDS…`, which
- * prints one completion per line.
+ * Completes commands, options, connections, keys, types of objects and namespaces. The script of a shell calls
+ * `etcdscope complete WORDS…`, which prints one completion per line.
  */
+
 import type { Command } from 'commander';
 import { capabilities, capabilityNames } from '#capabilities/index';
+import type { Source } from '#capabilities/source';
 import { keyText } from '#core/keyspace/keyText';
 import { listLevel } from '#core/keyspace/listLevel';
 import { prefixFromInput } from '#report/keyInput';
-import type { Definitions } from './capabilityCommand';
 import { OpenedSources } from './openedSources';
 import type { Session } from './session';
 import { readSettings } from './sourceOptions';
+import { spellings } from './spellings';
 import { UsageError } from './terminal';
+import { findCommand, leadingOptions, type Program } from './translateCommand';
+import { isOptionWord } from './typedCommand';
 
 /**
  * The script for each shell. It passes the words before the cursor, the last of which can be empty. If it gets no
@@ -69,41 +73,42 @@ const harmless = /^[\w@+=:,./-]+$/;
 
 export async function complete(
   words: readonly string[],
-  program: Command,
-  definitions: Definitions,
+  { program, definitions }: Program,
   session: Session,
 ): Promise<void> {
   const before = words.slice(0, -1);
   const last = (words.at(-1) ?? '').trim();
-  const { operands } = program.parseOptions(
+  const { operands, unknown } = program.parseOptions(
     before.filter((word, at) => at < before.length - 1 || !word.startsWith('-')),
   );
   session.options = program.opts();
-  let command = program;
-  const path: string[] = [];
-  for (const word of operands) {
-    const next = command.commands.find(each => each.name() === word);
-    if (next) {
-      path.push(word);
-    }
-    command = next ?? command;
-  }
+  const all = [...operands, ...unknown];
+  const own = all.filter((word, at) => !isOptionWord(word) && !leadingOptions.includes(all[at - 1] ?? ''));
+  const typed = findCommand(own, program);
+  const command = typed?.command ?? program;
   await definitions.get(command)?.();
   const options = [...command.options, ...program.options];
   const option = options.find(({ long, short, required }) => required && [long, short].includes(before.at(-1) ?? ''));
-  const name = capabilityNames.find(each => each === path.join(' '));
+  const name = capabilityNames.find(each => each === (typed?.spelling.command ?? typed?.name));
   const fields = Object.entries(name ? (await capabilities[name]()).input.fields : {});
   const [, field] =
     fields.find(([id, { isArgument }]) => (option ? !isArgument && id === option.attributeName() : isArgument)) ?? [];
   let found: readonly string[] = option?.argChoices ?? [];
   if (option?.long === '--connection') {
     found = (await readSettings(session.options)).connections.map(({ id }) => id);
+  } else if (['-n', '--namespace'].includes(before.at(-1) ?? '')) {
+    found = await withSource(session, (source, signal) => listNamespaces(source, last, signal));
   } else if (!option && last.startsWith('-')) {
     found = options.flatMap(({ long, hidden }) => (long && !hidden ? [long] : []));
   } else if (field?.type === 'key') {
-    found = await keysFor(last, session);
-  } else if (!option) {
-    found = command.commands.map(each => each.name());
+    // `del` takes only keys, and so does a command that already has its type.
+    const takesTypes = field.naming !== undefined && typed?.name !== 'del' && own.length === typed?.count;
+    found = await withSource(session, async (source, signal) => [
+      ...(takesTypes ? await listTypes(source, last, signal) : []),
+      ...(await listKeys(source, last, signal)),
+    ]);
+  } else if (!option && !typed) {
+    found = listCommands(own, program);
   }
   await session.terminal.print(
     found
@@ -113,14 +118,44 @@ export async function complete(
   );
 }
 
-async function keysFor(typed: string, { options }: Session): Promise<readonly string[]> {
+/** Returns the next word of the commands that begin with some words. Those of etcdctl count, unless they are refused. */
+function listCommands(typed: readonly string[], program: Command): readonly string[] {
+  const own = program.commands.flatMap(command =>
+    command.commands.length > 0 ? command.commands.map(each => `${command.name()} ${each.name()}`) : [command.name()],
+  );
+  const translated = Object.keys(spellings).filter(name => !spellings[name]?.refused);
+  const matching = [...own, ...translated]
+    .map(name => name.split(' '))
+    .filter(words => typed.every((word, at) => word === words[at]));
+  return [...new Set(matching.flatMap(words => words[typed.length] ?? []))];
+}
+
+async function withSource(
+  { options }: Session,
+  list: (source: Source, signal: AbortSignal) => Promise<readonly string[]>,
+): Promise<readonly string[]> {
   const signal = AbortSignal.timeout(maxWait);
   const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal);
   try {
-    const { reader } = await sources.main(true);
-    const { children } = await listLevel(reader, prefixFromInput(typed), { limit: maxKeys, signal });
-    return children.map(({ key }) => keyText(key));
+    return await list(await sources.main(true), signal);
   } finally {
     await sources.close();
   }
+}
+
+async function listKeys({ reader }: Source, typed: string, signal: AbortSignal): Promise<readonly string[]> {
+  const { children } = await listLevel(reader, prefixFromInput(typed), { limit: maxKeys, signal });
+  return children.map(({ key }) => keyText(key));
+}
+
+/** Returns no types for a word that can only be a key. */
+async function listTypes(source: Source, typed: string, signal: AbortSignal): Promise<readonly string[]> {
+  if (!/^[a-z\d.-]*$/.test(typed)) {
+    return [];
+  }
+  return (await import('#capabilities/search/shared/resolveName')).completeType(source, typed, { signal });
+}
+
+async function listNamespaces(source: Source, typed: string, signal: AbortSignal): Promise<readonly string[]> {
+  return (await import('#capabilities/search/shared/resolveName')).completeNamespace(source, typed, { signal });
 }

@@ -40,7 +40,9 @@ export function addHiddenFlags(program: Command): void {
 
 /** Gives each switch its value. As in etcdctl, the next word is never that value. */
 export function spellOutSwitches(words: readonly string[]): readonly string[] {
-  const switches = settingNames.filter(name => settingRules[name].isSwitch).map(flagName);
+  const switches = settingNames
+    .filter(name => settingRules[name].isSwitch && !settingRules[name].isOnlyVariable)
+    .map(flagName);
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   return words.map((word, at) => (at < end && switches.includes(word) ? `${word}=true` : word));
 }

@@ -5,8 +5,8 @@ import type { Command, Help } from 'commander';
 export const isKubectlPlugin = /(^|[\\/])kubectl-etcdscope(\.exe)?$/.test(process.argv0);
 export const programName = isKubectlPlugin ? 'kubectl etcdscope' : 'etcdscope';
 
-/** The groups of the commands, with the arguments of two examples for each. */
-const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, string]>>>> = {
+/** The groups of the commands, with the arguments of at least two examples for each. */
+const groups: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   Troubleshoot: {
     diagnose: ['etcd-logs.tar.gz', 'etcd-logs.tar.gz -o json'],
     repair: ['--ssh cp1 --ssh cp2 --ssh cp3', '--ssh cp1 --gone cp2,cp3 --yes --confirm cp1'],
@@ -16,7 +16,12 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, 
     why: ['deploy/web -n shop', 'svc/web -n shop --snapshot backup.db'],
   },
   Read: {
-    get: ['deploy/web -n shop', 'all -A -l app=web -o wide'],
+    get: [
+      'deploy/web -n shop',
+      '/app/ --prefix',
+      'all -A -l app=web -o wide',
+      'pods -n shop -o custom-columns=NAME:.metadata.name,NODE:.spec.nodeName',
+    ],
     decode: ['value.bin', 'value.bin -o json'],
     list: ['/registry/', 'pods -n shop'],
     search: ['web -n shop', "'spec.replicas > 1' --in fields"],
@@ -86,11 +91,13 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, 
     'access delete-user': ['alice --dry-run', 'alice --yes'],
     'access delete-role': ['reader --dry-run', 'reader --yes'],
     'lease list': ['', '694d77aa9e38260f'],
+    'lease grant': ['60 --yes', '10m --dry-run'],
     'lease renew': ['694d77aa9e38260f --dry-run', '7587852521871779343 --yes'],
     'lease revoke': ['694d77aa9e38260f --dry-run', '694d77aa9e38260f --yes'],
     connections: ['', '--settings settings.json'],
     mcp: ['', '--snapshot backup.db'],
     completion: ['bash', 'zsh'],
+    sample: ['', 'second-sample'],
   },
 };
 
@@ -105,11 +112,15 @@ const sources = `Sources: --endpoints URLS (with --cacert, --cert, --key), --ssh
   --kube-context NAME, --connection NAME, --snapshot FILE or --wal FOLDER.
 For these and the other options of all commands, run: ${programName} options`;
 
+const withoutSource = ['decode', 'sample', 'completion', 'connections', 'options', 'differences', 'version'];
+
 /** Returns what follows the options in the help of a command. */
 export function examplesHelp(command: Command): string {
   const { parent } = command;
-  const own = examples.get(parent?.parent ? `${parent.name()} ${command.name()}` : command.name());
-  return own ? `\nExamples:\n  ${own.join('\n  ')}\n\n${sources}\n` : '';
+  const name = parent?.parent ? `${parent.name()} ${command.name()}` : command.name();
+  const ofGroup = [...examples].flatMap(([each, [first = '']]) => (each.startsWith(`${name} `) ? [first] : []));
+  const lines = examples.get(name) ?? (ofGroup.length > 0 ? ofGroup : [`${programName} ${name}`]);
+  return `\nExamples:\n  ${lines.join('\n  ')}\n${withoutSource.includes(name) ? '' : `\n${sources}\n`}`;
 }
 
 /** Returns the help of the program, which fits 24 lines of 80 columns. */
@@ -125,9 +136,11 @@ Usage: ${programName} COMMAND [options]. For a command's options, add --help.
 ${rows.join('\n')}
 
 Examples:
-${['diagnose', 'get', 'changes'].map(name => `  ${examples.get(name)?.[0]}`).join('\n')}
+  ${programName} sample                  # files to try it without a cluster
+${[examples.get('get')?.[1], examples.get('get')?.[0], examples.get('diagnose')?.[0]].map(line => `  ${line}`).join('\n')}
 
 ${sources}
+etcdctl's commands work too. For what differs, run: ${programName} differences
 `;
 }
 
@@ -147,7 +160,7 @@ Its other global options work too, or a message says why not.
 Exit codes:
   0  good
   1  a check failed, a key does not exist, nothing was found, or diff differs
-  2  an error, also if the cluster cannot be reached
+  2  an error, also if the cluster cannot be reached or a change is not confirmed
   130  interrupted
 `;
 }

@@ -8,78 +8,54 @@ import { version } from '#package.json';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { frontEnd } from '#report/frontEnd';
 import { textOfReport } from '#report/writers/reportText';
-import { auditLogOption, collect, type Definitions, defineCommand, outputsOf } from './capabilityCommand';
+import { auditLogOption, collect, defineCommand } from './capabilityCommand';
 import { complete, completionScript } from './completion';
 import { defineDecode } from './decodeCommand';
 import { addHiddenFlags, spellOutSwitches } from './etcdctlOptions';
 import { examplesHelp, isKubectlPlugin, optionsHelp, programHelp, programName } from './help';
+import { defineSample } from './sampleCommand';
 import { exitCodes, Session } from './session';
 import { readSettings } from './sourceOptions';
+import { differences, spellings } from './spellings';
 import { UsageError } from './terminal';
+import { correctWord, type Program, translateCommand } from './translateCommand';
+import { formatCommand } from './typedCommand';
 
 const groups: Readonly<Record<string, string>> = {
   'upgrade-check': 'Checks what an upgrade of Kubernetes or of etcd would break.',
   snapshot: 'Saves a snapshot, checks or rebuilds one, plans a restore, or schedules backups.',
-  lease: 'Lists the leases of etcd, or renews or revokes one.',
+  lease: 'Lists the leases of etcd, or grants, renews or revokes one.',
   member: 'Adds, changes or removes a member, or promotes a learner.',
   access: 'Lists and changes users, roles and permissions, or enables authentication.',
 };
-
-/** Commands of etcdctl and kubectl that users type out of habit, each with the equivalent of etcdscope. */
-const habits: readonly (readonly [RegExp, string])[] = [
-  [/^get .*--prefix/, 'list PREFIX --recursive, or etcdscope export PREFIX for the values'],
-  [/^watch .*--prefix/, 'watch PREFIX'],
-  [/--print-value-only/, 'get KEY'],
-  [/--rev\b/, 'COMMAND --at REVISION'],
-  [/^describe\b/, 'get TYPE/NAME, or etcdscope why TYPE/NAME'],
-  [/^delete .*(-l|--selector)\b/, 'get TYPE -l app=web -o name | etcdscope delete --keys-from -'],
-  [/ (-l|--selector)\b/, 'get TYPE -l app=web'],
-  [/^lease grant\b/, 'put KEY VALUE --ttl 60s'],
-  [/^lease keep-alive\b/, 'lease renew ID'],
-  [/^put .*--ignore-lease/, 'put KEY VALUE, which keeps the lease of the key'],
-  [/^lease timetolive\b/, 'lease list ID'],
-  [/^(user|role|auth)\b/, 'access --help'],
-  [/^(-n|--namespace|-A)\b/, 'COMMAND -n NAMESPACE'],
-  [/^defrag\b/, 'defragment'],
-  [/^del\b/, 'delete'],
-  [/^endpoint health\b/, 'health'],
-  [/^(member list|endpoint status|alarm list)\b/, 'members'],
-  [/^alarm disarm\b/, 'disarm'],
-  [/^compaction\b/, 'compact'],
-  [/^snapshot restore( |$)/, 'snapshot restore-plan FILE'],
-];
-
-/** The hint must answer the option that the error names, so what follows that option does not count. */
-function findHabit(args: readonly string[], error: string): string | undefined {
-  const option = /^Unknown option '(-[\w-]+)/.exec(error)?.[1];
-  const at = args.findIndex(word => word.split('=')[0] === option);
-  const typed = (at < 0 ? args : args.slice(0, at + 1)).join(' ');
-  return habits.find(([pattern]) => pattern.test(typed))?.[1];
-}
 
 /** As in etcdctl, each `--endpoints` adds to the list. */
 function addToList(value: string, list: string | undefined): string {
   return list === undefined ? value : `${list},${value}`;
 }
 
-/**
- * After an empty variable without quotes, an option takes the next one for its value. That can be a password, which
- * errors would quote.
- */
-function refuseSwallowedOptions(program: Command): void {
-  for (const option of program.options) {
-    const values: readonly unknown[] = [program.getOptionValue(option.attributeName())].flat();
-    if (option.long !== '--password' && values.some(value => String(value).startsWith('--'))) {
-      throw new UsageError(`${option.long} has no value. Check the variables in the command.`);
-    }
-  }
-}
-
 function formatHelp(command: Command, help: Help): string {
-  return command.parent ? Help.prototype.formatHelp.call(help, command, help) + examplesHelp(command) : programHelp();
+  if (!command.parent) {
+    return programHelp();
+  }
+  const own = command.parent.parent ? undefined : differences[command.name()];
+  const list = own ? `\nDifferences from etcdctl and kubectl:\n${formatList(own, help)}` : '';
+  return Help.prototype.formatHelp.call(help, command, help) + list + examplesHelp(command);
 }
 
-function createProgram(session: Session): { readonly program: Command; readonly definitions: Definitions } {
+function formatList(sentences: readonly string[], help: Help): string {
+  const width = (help.helpWidth ?? 80) - '  - '.length;
+  return sentences.map(sentence => `  - ${help.boxWrap(sentence, width).replaceAll('\n', '\n    ')}\n`).join('');
+}
+
+function formatDifferences(help: Help): string {
+  const refused = Object.keys(spellings).filter(name => spellings[name]?.refused);
+  const sections = Object.entries({ ...differences, 'Not supported': [`${refused.join(', ')}.`] });
+  const lists = sections.map(([title, sentences]) => `\n${title}:\n${formatList(sentences, help)}`);
+  return `Most commands of etcdctl and kubectl get work as you know them. These differ.\n${lists.join('')}`;
+}
+
+function createProgram(session: Session): Program {
   const { terminal } = session;
   const program = new Command(programName)
     .version(version)
@@ -144,7 +120,6 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     .option('--dry-run', 'Changes nothing, and writes no file.')
     .hook('preAction', (_, command) => {
       const { context, kubeconfig, kubeContext = context, ...options } = program.opts();
-      refuseSwallowedOptions(program);
       if (context !== undefined && context !== kubeContext) {
         throw new UsageError('Give only one of --context and --kube-context.');
       }
@@ -188,6 +163,7 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     });
   }
   defineDecode(program, session);
+  defineSample(program, session);
   program
     .command('connections')
     .description('Lists the connections in the settings of VS Code, and what each requires here.')
@@ -202,13 +178,24 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     );
   program
     .command('completion')
-    .description('Prints the script that completes commands, options and keys.')
+    .description('Prints the script that completes commands, options, keys, types of objects and namespaces.')
     .argument('<shell>', 'bash, zsh, fish or powershell')
     .action((shell: string) => terminal.print(completionScript(shell)));
   program
     .command('options')
     .description('Lists the options of all commands, and the exit codes.')
     .action(() => terminal.print(optionsHelp(program, terminal.text.columns ?? 80)));
+  program
+    .command('differences')
+    .description('Lists what differs from etcdctl and kubectl.')
+    .action(() => {
+      const help = Object.assign(program.createHelp(), { helpWidth: terminal.text.columns ?? 80 });
+      return terminal.print(formatDifferences(help));
+    });
+  program
+    .command('version')
+    .description('Prints the version of etcdscope. For the versions of etcd, run members.')
+    .action(() => terminal.print(`${version}\n`));
   return { program, definitions };
 }
 
@@ -216,57 +203,52 @@ function createProgram(session: Session): { readonly program: Command; readonly 
 export async function runProgram(given: readonly string[]): Promise<void> {
   frontEnd.isTerminal = true;
   const session = new Session();
-  const { program, definitions } = createProgram(session);
+  const commands = createProgram(session);
+  const { program, definitions } = commands;
   const words = given[0] === 'help' || given.length === 0 ? [...given.slice(1), '--help'] : given;
   // The format is detected before the options are parsed, so that an error in them is printed as JSON too.
-  session.isJson = /(^| )(-[ow] ?|--(output|write-out)[ =])jsonl?( |$)/.test(words.join(' '));
+  session.isJson = /(^| )(-[ow][ =]?|--(output|write-out)[ =])jsonl?( |$)/.test(words.join(' '));
   try {
     if (words[0] === 'complete') {
-      await complete(words.slice(1), program, definitions, session);
+      await complete(words.slice(1), commands, session);
       return;
     }
     const isComplete = capabilityNames.some(name => name.split(' ').every(word => words.includes(word)));
     // The help of a group lists its commands with their descriptions.
     const listed = [...definitions].filter(([{ parent }]) => !isComplete && words.includes(parent?.name() ?? ''));
     await Promise.all(listed.map(([, define]) => define()));
-    await program.parseAsync(await spellOutWriteOut(spellOutSwitches(words)), { from: 'user' });
+    await program.parseAsync(await translateCommand(spellOutSwitches(words), commands), { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) {
       await session.fail(error);
     } else if (error.code === 'commander.help') {
       session.exitCode = error.exitCode === 0 ? exitCodes.good : exitCodes.error;
     } else if (error.exitCode !== 0) {
-      // The value of a mistyped option can be a password.
-      const withoutValue = error.message.replace(
-        /^(error: unknown option '(?:--[\w-]*|-.)).*?'(?=\n\(Did you|$)/s,
-        "$1'",
-      );
-      const sentence = withoutValue.replace(/^error: (.)/, (_, letter: string) => letter.toUpperCase());
-      const meant = error.code.startsWith('commander.unknown') && findHabit(program.args, sentence);
-      const advice = meant
-        ? `${sentence.split('\n')[0]}\nUse: etcdscope ${meant}`
-        : `${sentence}\nFor the options of a command, add --help.`;
-      await session.fail(new UsageError(advice));
+      await session.fail(await explainParseError(error, words, commands));
     }
   } finally {
     await session.end();
   }
 }
 
-/** For `get`, `-w` means `--watch` as in kubectl. Before a format, it keeps the meaning that it has in etcdctl. */
-async function spellOutWriteOut(words: readonly string[]): Promise<readonly string[]> {
-  if (!words.includes('get')) {
-    return words;
+async function explainParseError(
+  error: CommanderError,
+  words: readonly string[],
+  program: Program,
+): Promise<UsageError> {
+  // The value of a mistyped option can be a password.
+  const withoutValue = error.message.replace(/^(error: unknown option '(?:--[\w-]*|-.)).*?'(?=\n\(Did you|$)/s, "$1'");
+  const sentence = withoutValue.replace(/^error: (.)/, (_, letter: string) => letter.toUpperCase());
+  const [, first = '', wrong, right] = /^(Unknown \w+ '(.*)')\n\(Did you mean (\S+)\?\)$/.exec(sentence) ?? [];
+  const corrected = wrong && right ? await correctWord(spellOutSwitches(words), { wrong, right }, program) : undefined;
+  if (corrected && !corrected.options.some(({ isUnknown }) => isUnknown)) {
+    return new UsageError(`${first}. Did you mean this?\n  ${formatCommand(corrected)}`);
   }
-  const outputs = outputsOf(await capabilities.get());
-  const end = words.includes('--') ? words.indexOf('--') : words.length;
-  return words.map((word, at) => {
-    const attached = word.slice('-w'.length);
-    if (at >= end || !word.startsWith('-w') || !outputs.includes(attached || (words[at + 1] ?? ''))) {
-      return word;
-    }
-    return attached ? `--write-out=${attached}` : '--write-out';
-  });
+  const verbs = Object.keys(spellings).flatMap(name => (name.startsWith(`${program.program.args[0]} `) ? [name] : []));
+  if (error.code === 'commander.unknownCommand' && verbs.length > 0 && !groups[program.program.args[0] ?? '']) {
+    return new UsageError(`The command is incomplete. Write one of: ${verbs.join(', ')}.`);
+  }
+  return new UsageError(`${sentence}\nFor the options of a command, add --help.`);
 }
 
 async function listConnections({ options, terminal }: Session): Promise<void> {

@@ -53,7 +53,7 @@ const table = {
   keepaliveTimeout: { use: 'noEffect', reason: ownPings },
   maxRequestBytes: { use: 'noEffect', reason: ownLimits },
   maxRecvBytes: { use: 'noEffect', reason: ownLimits },
-  hex: { use: 'noEffect', isSwitch: true, neutral: 'false', reason: ownFormats },
+  hex: { use: 'noEffect', isOnlyVariable: true, isSwitch: true, neutral: 'false', reason: ownFormats },
   writeOut: { use: 'noEffect', isOnlyVariable: true, neutral: 'simple', reason: ownFormats },
   debug: { use: 'noEffect', isSwitch: true, neutral: 'false', reason: () => l10n.t('etcdscope has no log of gRPC.') },
   api: { use: 'noEffect', isOnlyVariable: true, neutral: '3', reason: () => l10n.t('etcdscope uses only API 3.') },
