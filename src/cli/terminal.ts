@@ -37,6 +37,12 @@ export class Terminal {
     return { hasColors, ...(columns >= 40 && { columns }) };
   }
 
+  /** The number of lines of a report that fits one screen. */
+  get height(): number {
+    const { env, stdout } = process;
+    return Math.max(24, Number(env.LINES) || (stdout.isTTY ? stdout.rows - 1 : 0));
+  }
+
   /** Writes one of our own texts, which can have colors. Waits until it is written. */
   async print(chunk: string | Uint8Array): Promise<void> {
     this.clearProgress();
@@ -109,6 +115,11 @@ export class Terminal {
     return length > 0 ? Buffer.concat(chunks) : undefined;
   }
 
+  /** True if the output and the error stream appear together, so that a sentence in both would appear twice. */
+  get hasOneScreen(): boolean {
+    return isatty(1) && isatty(2);
+  }
+
   /** True if a person can answer a question. */
   get canAsk(): boolean {
     return isatty(0) && (isatty(2) || process.platform !== 'win32');
@@ -133,6 +144,20 @@ export class Terminal {
    * @throws `cancelled`.
    */
   async confirm(paragraphs: readonly string[], question: string, signal: AbortSignal): Promise<boolean | undefined> {
+    const answer = await this.ask(`${[...paragraphs, question].join('\n\n')} [y/N]`, signal);
+    return answer === undefined ? undefined : /^y(es)?$/i.test(answer.trim());
+  }
+
+  /**
+   * Prints paragraphs, and asks for a text that must be typed exactly. Returns undefined if there is no terminal.
+   * @throws `cancelled`.
+   */
+  async confirmByTyping(paragraphs: readonly string[], expected: string, signal: AbortSignal) {
+    const answer = await this.ask([...paragraphs, `To confirm, type ${expected}\n>`].join('\n\n'), signal);
+    return answer === undefined ? undefined : answer === expected || answer.trim() === expected;
+  }
+
+  private async ask(question: string, signal: AbortSignal): Promise<string | undefined> {
     if (!this.canAsk) {
       return undefined;
     }
@@ -140,11 +165,10 @@ export class Terminal {
     this.clearProgress();
     // The terminal itself echoes and edits the line.
     const lines = createInterface({ input: process.stdin, terminal: false, signal });
-    this.prompt(terminalText(`${[...paragraphs, question].join('\n\n')} [y/N] `));
+    this.prompt(terminalText(`${question} `));
     try {
       return await new Promise((resolve, reject) => {
-        lines.once('close', () => reject(new EtcdscopeError('cancelled')));
-        lines.once('line', answer => resolve(/^y(es)?$/i.test(answer.trim())));
+        lines.once('line', resolve).once('close', () => reject(new EtcdscopeError('cancelled')));
       });
     } finally {
       lines.close();

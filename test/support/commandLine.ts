@@ -40,6 +40,29 @@ export async function ended(child: ChildProcessWithoutNullStreams): Promise<Ende
   return { code, bytes, stdout: bytes.toString(), stderr: Buffer.concat(errors).toString() };
 }
 
+/**
+ * Runs a command in a pseudoterminal of Python, and types an answer when it asks. The output and the error stream both
+ * arrive as `stdout`.
+ */
+export async function runInTerminal(
+  args: readonly string[],
+  answer: string,
+  environment?: Environment,
+): Promise<Ended> {
+  const script = 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))';
+  const env = plainEnvironment({ NO_COLOR: '1', ...environment });
+  const child = spawn('python3', ['-c', script, process.execPath, commandLinePath, ...args], { env });
+  let printed = '';
+  child.stdout.on('data', chunk => {
+    printed += chunk;
+    if (/(\[y\/N\]|\n>) $/.test(printed)) {
+      child.stdin.write(`${answer}\n`);
+    }
+  });
+  const result = await ended(child);
+  return { ...result, stdout: result.stdout.replaceAll('\r\n', '\n') };
+}
+
 export interface CommandRequest {
   readonly path: string;
   readonly args: readonly string[];
