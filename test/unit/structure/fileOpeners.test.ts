@@ -20,8 +20,9 @@ describe('files', () => {
     const openers = sources.filter(({ text }) => (text.match(importOfFiles) ?? []).some(line => opener.test(line)));
     assert.deepEqual(
       openers.map(({ name }) => name),
-      // The code cache is read before that module is loaded, and has the same precaution.
-      [join('cli', 'codeCache.ts'), join('core', 'base', 'regularFile.ts')],
+      // The code cache is read before that module is loaded, and has the same precaution. The sample is a part of the
+      // package, which the executable serves only to `readFileSync`.
+      [join('cli', 'codeCache.ts'), join('cli', 'sampleCommand.ts'), join('core', 'base', 'regularFile.ts')],
     );
   });
 
