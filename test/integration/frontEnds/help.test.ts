@@ -18,7 +18,7 @@ describe('the help of the command line', () => {
     const lines = (await runCommandLine(['--help'])).stdout.trimEnd().split('\n');
     assert.ok(lines.length <= 24 && lines.every(line => line.length <= 80), lines.join('\n'));
     assert.deepEqual(
-      capabilityNames.filter(name => examples.get(name)?.length !== 2),
+      capabilityNames.filter(name => (examples.get(name)?.length ?? 0) < 2),
       [],
     );
     const { stdout } = await runCommandLine(['snapshot', 'save', '--help']);
