@@ -13,6 +13,7 @@ const optionRequests = [
   'po -n default --no-headers',
   'po -n default --show-labels',
   'deploy,svc -n default --no-headers --show-labels',
+  'deployments.v1.apps -n default',
   'po pending addressed -n default',
   'po/addressed node/ready -n default',
   'po -A --field-selector=status.phase!=Running,spec.nodeName=ready',

@@ -63,7 +63,9 @@ export async function resourceDirectories(
       );
     }
   }
-  return found;
+  // kubectl also takes `deployments.v1.apps`. All versions share one directory.
+  const withoutVersion = type.replace(/^([^.]+)\.v\d+(?:(?:alpha|beta)\d+)?(?=\..)/, '$1');
+  return found.length === 0 && withoutVersion !== type ? resourceDirectories(reader, withoutVersion, options) : found;
 }
 
 /**

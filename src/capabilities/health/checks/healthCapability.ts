@@ -15,12 +15,10 @@ import { parseThresholds } from './thresholdSetting';
 const thresholds: Shape<ThresholdChanges> = (value): value is ThresholdChanges =>
   parseThresholds(value).problems.length === 0;
 
-const thresholdsField = field.json(
+export const thresholdsField = field.json(
   l10n.t('Limits of the checks, as in the setting etcdscope.health.thresholds.'),
   thresholds,
 );
-
-export const thresholdsInput = inputOf({ thresholds: thresholdsField });
 
 const input = inputOf({
   thresholds: thresholdsField,

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
+import { EtcdscopeError } from '#core/base/errors';
 import type { ShapeType } from '#core/base/shape';
 import { collectMembers } from '#core/health/collectMembers';
 import type { ClusterFacts } from '#core/health/healthFacts';
@@ -11,9 +12,12 @@ import type { ReportFinding, ReportView } from '#report/reportView';
 import { withoutPeriod } from '#report/sentences';
 import { goodIfSeen } from '#report/verdict';
 import type { Capability } from '../../capability';
-import { inOrderOfNames } from '../../memberFacts';
-import { thresholdsInput } from '../checks/healthCapability';
+import { field, inputOf, inTerminal, type RunContext } from '../../capability';
+import { inOrderOfNames, memberIdText } from '../../memberFacts';
+import type { ClusterSource } from '../../source';
+import { thresholdsField } from '../checks/healthCapability';
 import { type ClusterView, clusterView } from './dashboardView';
+import { createEtcdctlView, etcdctlViewNames, formatEtcdctlView } from './etcdctlViews';
 import { statusJson } from './statusJson';
 
 interface Members {
@@ -22,14 +26,36 @@ interface Members {
   readonly view: ClusterView;
 }
 
+const input = inputOf({
+  thresholds: thresholdsField,
+  view: inTerminal(
+    field.choice(l10n.t('With -o etcdctl or etcdctl-json: the command of etcdctl to print as.'), ...etcdctlViewNames),
+  ),
+});
+type Input = ShapeType<typeof input>;
+
+function asEtcdctl(format: 'text' | 'json') {
+  return async function* ({ store }: ClusterSource, { view = 'member-list' }: Input, context: RunContext) {
+    const facts = await collectMembers(store, { signal: context.signal, isLinearizableEnough: true });
+    const shown = createEtcdctlView(view, facts);
+    yield formatEtcdctlView(shown, format);
+    if (shown.problem) {
+      context.completeness?.omit(shown.problem);
+    }
+  };
+}
+
 /** Shows the members once. The dashboard in VS Code refreshes the same view, and adds charts. */
-export const membersCapability: Capability<'cluster', ShapeType<typeof thresholdsInput>, Members> = {
+export const membersCapability: Capability<'cluster', Input, Members> = {
   title: l10n.t('Show Members'),
   description: l10n.t('Lists the members with their roles, sizes and alarms, and says how many can fail.'),
   needs: 'cluster',
   effect: 'reads',
-  input: thresholdsInput,
-  run: async ({ configuration, store }, { thresholds = {} }, { signal }) => {
+  input,
+  run: async ({ configuration, store }, { thresholds = {}, view: asked }, { signal }) => {
+    if (asked) {
+      throw new EtcdscopeError('input.badOption', { reason: 'conflict', name: l10n.t('A report'), found: '--view' });
+    }
     const answered = await collectMembers(store, { signal, isLinearizableEnough: true, isCompared: true });
     const facts = { ...answered, members: inOrderOfNames(answered.members) };
     const connections = { all: [{ configuration }] };
@@ -37,6 +63,7 @@ export const membersCapability: Capability<'cluster', ShapeType<typeof threshold
     return { name: configuration.name, facts, view };
   },
   report: members => ({ ...membersReport(members), hasFailed: hasUnhealthyMember(members.facts) }),
+  streams: { etcdctl: asEtcdctl('text'), 'etcdctl-json': asEtcdctl('json') },
   formats: [
     {
       ending: 'json',
@@ -46,7 +73,9 @@ export const membersCapability: Capability<'cluster', ShapeType<typeof threshold
   ],
 };
 
-function membersReport({ name, view: { facts, quorum, problem = '', members, tiles } }: Members): ReportView {
+function membersReport({ name, facts: cluster, view }: Members): ReportView {
+  const { facts, quorum, problem = '', members, tiles } = view;
+  const peerUrls = new Map(cluster.members.map(({ id, peerUrls }) => [memberIdText(id), peerUrls.join()]));
   const { level = 'warning', sentence = l10n.t('The quorum is unknown.'), detail = problem } = quorum ?? {};
   const finding = (title: string, note: NoteView): ReportFinding => ({
     level: note.level,
@@ -69,6 +98,7 @@ function membersReport({ name, view: { facts, quorum, problem = '', members, til
       { title: l10n.t('Size'), cell: member => member.facts.size.text, isNumber: true },
       { title: l10n.t('Quota'), cell: member => member.facts.quota.text },
       { title: l10n.t('Lag'), cell: member => member.facts.lag.text, isNumber: true },
+      { title: l10n.t('Peer URL'), cell: member => peerUrls.get(member.id) ?? '' },
       { title: l10n.t('Endpoint'), cell: member => member.endpoints[0] ?? '' },
     ]),
   };

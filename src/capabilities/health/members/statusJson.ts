@@ -20,7 +20,12 @@ export function statusJson({ members, unmatchedEndpoints }: ClusterFacts): strin
       ...(answeredBy?.problem && { Problem: plain(answeredBy.problem) }),
     })),
   ];
-  return `${write(rows, '')}\n`;
+  return exactJson(rows);
+}
+
+/** Returns JSON in which a bigint is a number with all its digits, as in the JSON of etcdctl. */
+export function exactJson(value: unknown): string {
+  return `${write(value, '')}\n`;
 }
 
 /** {@link write} omits the fields that are undefined. */
