@@ -106,6 +106,8 @@ export interface ChangeOutcome {
   readonly summary?: string;
   /** A consequence of the change, to be shown after the sentence. */
   readonly note?: string | undefined;
+  /** The ID of a lease that was granted, in hexadecimal. */
+  readonly lease?: string;
   /** For the log, without values. */
   readonly logLine?: string;
   /** The keys that can have changed. */

@@ -67,7 +67,8 @@ export async function applyChange(
     return exitCodes.error;
   }
   const confirmation = mustType === undefined ? '' : ` --confirm=${shellWord(mustType)}`;
-  const how = options.dryRun ? 'without --dry-run, and with' : 'with';
+  const added = session.hasRest ? 'with this before the --' : 'with';
+  const how = options.dryRun ? `without --dry-run, and ${added}` : added;
   terminal.warn(`\nNothing was changed. To make this change, run the command ${how}: --yes${confirmation}`);
   return options.dryRun ? exitCodes.good : exitCodes.error;
 }
@@ -90,7 +91,8 @@ async function obtainApproval(
 
   if (isGiven && isSimple(change) && output === 'table') {
     listWarnings(change).forEach(terminal.warn);
-  } else if (!isJson) {
+  } else if (!isJson && (!asks || process.stdout.isTTY)) {
+    // A plan that is asked about goes where the person sees it, and not into `id=$(etcdscope lease grant 60)`.
     await terminal.print(output === 'markdown' ? markdownOfReport(report) : textOfReport(plan, textOptions));
   }
   if (!asks || terminal.failure) {
@@ -134,14 +136,14 @@ function formatChangeAsJson(
   isRefused: boolean,
   outcome: ChangeOutcome | undefined,
 ): string {
-  const { level = 'information', sentence, note } = outcome ?? {};
+  const { level = 'information', sentence, note, lease } = outcome ?? {};
   return jsonText({
     question,
     consequences: effects,
     notes: listLines(consequences),
     mustType,
     isRefused,
-    outcome: outcome ? { level, sentence, note } : null,
+    outcome: outcome ? { level, sentence, note, lease } : null,
   });
 }
 

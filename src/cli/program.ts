@@ -19,7 +19,7 @@ import { readSettings } from './sourceOptions';
 import { differences, spellings } from './spellings';
 import { UsageError } from './terminal';
 import { correctWord, type Program, translateCommand } from './translateCommand';
-import { formatCommand } from './typedCommand';
+import { formatHint } from './typedCommand';
 
 const groups: Readonly<Record<string, string>> = {
   'upgrade-check': 'Checks what an upgrade of Kubernetes or of etcd would break.',
@@ -206,6 +206,7 @@ export async function runProgram(given: readonly string[]): Promise<void> {
   const commands = createProgram(session);
   const { program, definitions } = commands;
   const words = given[0] === 'help' || given.length === 0 ? [...given.slice(1), '--help'] : given;
+  session.hasRest = words.includes('--');
   // The format is detected before the options are parsed, so that an error in them is printed as JSON too.
   session.isJson = /(^| )(-[ow][ =]?|--(output|write-out)[ =])jsonl?( |$)/.test(words.join(' '));
   try {
@@ -240,9 +241,13 @@ async function explainParseError(
   const withoutValue = error.message.replace(/^(error: unknown option '(?:--[\w-]*|-.)).*?'(?=\n\(Did you|$)/s, "$1'");
   const sentence = withoutValue.replace(/^error: (.)/, (_, letter: string) => letter.toUpperCase());
   const [, first = '', wrong, right] = /^(Unknown \w+ '(.*)')\n\(Did you mean (\S+)\?\)$/.exec(sentence) ?? [];
-  const corrected = wrong && right ? await correctWord(spellOutSwitches(words), { wrong, right }, program) : undefined;
-  if (corrected && !corrected.options.some(({ isUnknown }) => isUnknown)) {
-    return new UsageError(`${first}. Did you mean this?\n  ${formatCommand(corrected)}`);
+  // `del` and `delete` read their keys differently, so the hint must keep the one that was meant.
+  const meant = right === 'delete' && (wrong?.length ?? 0) <= 'dell'.length ? 'del' : right;
+  const corrected =
+    wrong && meant ? await correctWord(spellOutSwitches(words), { wrong, right: meant }, program) : undefined;
+  const hint = corrected && formatHint([corrected]);
+  if (hint) {
+    return new UsageError(`${first}. Did you mean this?\n  ${hint}`);
   }
   const verbs = Object.keys(spellings).flatMap(name => (name.startsWith(`${program.program.args[0]} `) ? [name] : []));
   if (error.code === 'commander.unknownCommand' && verbs.length > 0 && !groups[program.program.args[0] ?? '']) {

@@ -71,6 +71,8 @@ export class Session {
   } satisfies ProgramTools;
   options: SourceOptions & { readonly dryRun?: boolean } = {};
   isJson = false;
+  /** True if the command line has `--`, after which no option can be added. */
+  hasRest = false;
   /** True once the command has begun to write to a cluster. */
   isChanging = false;
   exitCode: number = exitCodes.good;

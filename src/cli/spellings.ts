@@ -105,7 +105,9 @@ function asDeletionOfEtcdctl(typed: TypedCommand): TypedCommand {
   if (rangeEnd !== undefined || hasOption(typed, '--from-key')) {
     const first = { ...typed, operands: [key] };
     const range = rangeEnd === undefined ? first : withOption(first, '--range-end', rangeEnd);
-    throw refusal('etcdscope does not delete a range of keys.', ...deleteSelected(typed, range));
+    // The pipe could not print the previous values.
+    const pipe = hasOption(typed, '--prev-kv') ? [] : deleteSelected(typed, range);
+    throw refusal('etcdscope does not delete a range of keys.', ...pipe);
   }
   // Node.js has replaced the bytes that are not UTF-8, so this would be a different key.
   if (key.includes('\uFFFD')) {
@@ -157,6 +159,24 @@ function refusePasswordOperand(typed: TypedCommand): TypedCommand {
 }
 
 const ofMembers: Spelling = { command: 'members', options: { '--cluster': ignore } };
+/** Prints as etcdctl does, unless its table is asked for, which is for people and not for scripts. */
+function asViewOfMembers(view: string, viewOfCluster = view): Spelling {
+  const adjust = (typed: TypedCommand) => {
+    const formats = ['--write-out', '--output'];
+    const format = typed.options.findLast(({ name }) => formats.includes(name))?.value ?? 'simple';
+    if (format !== 'simple' && format !== 'json') {
+      return typed;
+    }
+    const printed = withOption(
+      withoutOptions(typed, ...formats),
+      '--output',
+      format === 'json' ? 'etcdctl-json' : 'etcdctl',
+    );
+    return withOption(printed, '--view', hasOption(typed, '--cluster') ? viewOfCluster : view);
+  };
+  return { ...ofMembers, adjust };
+}
+
 const ofAccess: Spelling = { command: 'access show', options: { '--detail': ignore }, adjust: withoutOperands };
 const ofCompaction: Spelling = { command: 'compact', options: { '--physical': ignore } };
 const ofHashes: Spelling = {
@@ -230,15 +250,15 @@ export const spellings: Readonly<Record<string, Spelling>> = {
     adjust: typed => (hasOption(typed, '--once') ? typed : withOption(typed, '--keep-alive')),
     options: { '--once': ignore },
   },
-  'member list': ofMembers,
+  'member list': asViewOfMembers('member-list'),
   'member add': {
     options: { '--learner': refuse('take --learner: it adds a learner by default, and then promotes it') },
   },
   'endpoint status': ofMembers,
-  'endpoint health': ofMembers,
+  'endpoint health': asViewOfMembers('endpoint-health', 'cluster-health'),
   'endpoint hashkv': ofHashes,
   'endpoint hash': ofHashes,
-  'alarm list': ofMembers,
+  'alarm list': asViewOfMembers('alarm-list'),
   'alarm disarm': { command: 'disarm' },
   defrag: { command: 'defragment', options: { '--cluster': ignore } },
   compact: ofCompaction,
@@ -299,12 +319,14 @@ export const differences: Readonly<Record<string, readonly string[]>> = {
     'A word such as pods is a type of objects if the cluster has it. With --prefix, it is always a key.',
     'A backslash in a key begins a byte, as in \\x00. Write a backslash itself as \\\\.',
     '--sort-by sorts the whole range before --limit applies. etcd does that only if --order is given too.',
-    'Without -n, kubectl reads the namespace of its context. Here, name the namespace or use -A.',
+    'There is no default namespace. Without -n, get reads all namespaces.',
+    'One object is printed as YAML. For its row of the table, add -o wide.',
     '-o name prints keys, and the objects are as stored, without the defaults of the API server.',
   ],
   put: [
     'put keeps the lease of the key, while etcdctl removes it. To remove the lease, add --lease 0.',
     'If the key already has the value, nothing is written.',
+    'A value in a different format than the current or neighboring ones is refused. To write it as it is, add --exact.',
     'A Kubernetes object is given as YAML or JSON, and is checked and encoded.',
   ],
   delete: [
@@ -317,8 +339,8 @@ export const differences: Readonly<Record<string, readonly string[]>> = {
   ],
   'other commands': [
     'Every write requires confirmation: an answer in a terminal, or --yes.',
-    'member list, endpoint status, endpoint health and alarm list run members. defrag covers all members.',
+    'endpoint status prints the report of members, and so does -w table. Both cover all members, and so does defrag.',
     'The commands of user, role and auth run those of access.',
-    'Only get prints the JSON of etcdctl. The other commands have their own fields.',
+    'get, member list, endpoint and alarm list print the JSON of etcdctl, with a shorter header. The others have their own fields.',
   ],
 };

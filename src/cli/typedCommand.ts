@@ -43,7 +43,7 @@ export function isOptionWord(word: string): boolean {
 }
 
 /** Returns the flag of a word, and the text that is attached to it: `--limit=2`, `-ojson` or `-o=json`. */
-export function splitOptionWord(word: string): { readonly flag: string; readonly attached: string | undefined } {
+function splitOptionWord(word: string): { readonly flag: string; readonly attached: string | undefined } {
   const [, flag = word, attached] = /^(--[^=]*)=(.*)$/s.exec(word) ?? /^(-[^-])(?=.)=?(.*)$/s.exec(word) ?? [];
   return { flag, attached };
 }
@@ -77,6 +77,8 @@ export function parseCommand(name: string, words: readonly string[], findOption:
       options.push({ name: syntax.name, flag });
     } else if (syntax && falseWords.test(attached ?? '')) {
       options = options.filter(earlier => earlier.name !== syntax.name);
+    } else if (syntax) {
+      throw new UsageError(`${syntax.name} takes no value other than true or false.`);
     } else {
       options.push({ name: word, isUnknown: true });
     }
@@ -90,8 +92,10 @@ export function parseCommand(name: string, words: readonly string[], findOption:
  */
 function takeValue({ name }: OptionSyntax, pending: string[], findOption: FindOption): string {
   const value = pending.shift();
-  const isOption = value?.startsWith('--') || (value?.length === 2 && findOption(value, undefined));
-  if (value === undefined || (isOption && name !== '--password')) {
+  const isKnown = value !== undefined && isOptionWord(value) && findOption(splitOptionWord(value).flag, undefined);
+  // A password can begin with hyphens, and a different value with one.
+  const isOption = value?.startsWith('--') ? isKnown || name !== '--password' : isKnown && value?.length === 2;
+  if (value === undefined || isOption) {
     throw new UsageError(`${name} has no value. Check the variables in the command.`);
   }
   return value;
@@ -115,16 +119,29 @@ export function toWords({ name, operands, options }: TypedCommand): readonly str
   return [...name.split(' '), ...optionWords, '--', ...operands];
 }
 
-/** Returns a command for a hint. It hides passwords and values, because the logs of pipelines keep the error stream. */
-export function formatCommand({ name, operands, options }: TypedCommand): string {
+/** All before the last `@`, after the scheme and the user. An ssh host such as `root@cp1` has no colon there. */
+const passwordInUrl = /(?<=^(?:\w+:\/\/)?[^:]*:)(?!\/\/).*(?=@)/s;
+
+/**
+ * Returns commands for a hint, as a pipe. Returns undefined if that could show a password or mean something else: the
+ * word after an unknown option can be a password, and `shellWord` replaces what is not safe to print.
+ */
+export function formatHint(commands: readonly TypedCommand[]): string | undefined {
+  const hasUnknown = commands.some(({ options }) => options.some(({ isUnknown }) => isUnknown));
+  const text = commands.map(formatCommand).join(' | ');
+  return hasUnknown || text === '' || text.includes('\uFFFD') ? undefined : text;
+}
+
+/** Hides passwords and values, because the logs of pipelines keep the error stream. */
+function formatCommand({ name, operands, options }: TypedCommand): string {
   const shownOperands = operands.map((operand, at) => (name === 'put' && at > 0 ? 'VALUE' : shellWord(operand)));
   const shownOptions = options.map(option => {
-    const { flag = option.name, value, isUnknown } = option;
+    const { flag = option.name, value } = option;
     if (value === undefined) {
-      return isUnknown ? splitOptionWord(flag).flag : flag;
+      return flag;
     }
-    const secret = { '--password': /.+/s, '--user': /(?<=:).+/s }[option.name];
-    return `${flag} ${shellWord(secret ? value.replace(secret, 'PASSWORD') : value)}`;
+    const secret = { '--password': /.+/s, '--user': /(?<=:).+/s }[option.name] ?? passwordInUrl;
+    return `${flag} ${shellWord(value.replace(secret, 'PASSWORD'))}`;
   });
   const words = operands.some(isOptionWord)
     ? [...shownOptions, '--', ...shownOperands]
@@ -137,9 +154,6 @@ export function formatCommand({ name, operands, options }: TypedCommand): string
  * @param corrected What the user can run instead. Several commands form a pipe.
  */
 export function refusal(sentence: string, ...corrected: readonly TypedCommand[]): UsageError {
-  // The word after an unknown option can be a password.
-  if (corrected.length === 0 || corrected.some(({ options }) => options.some(({ isUnknown }) => isUnknown))) {
-    return new UsageError(sentence);
-  }
-  return new UsageError(`${sentence}\nUse: ${corrected.map(formatCommand).join(' | ')}`);
+  const hint = formatHint(corrected);
+  return new UsageError(hint === undefined ? sentence : `${sentence}\nUse: ${hint}`);
 }

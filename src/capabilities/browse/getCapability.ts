@@ -94,6 +94,7 @@ async function* printValue(source: Source, input: GetInput, context: RunContext)
     yield* streamTables('narrow', source, input, context);
     return;
   }
+  refuseOptions(input, ['skip', 'fieldSelector'], l10n.t('One key'));
   const read = await readNamedValue(source, input, context);
   yield printed(read, read.text);
   if (read.content.format === 'kubernetes-compressed') {

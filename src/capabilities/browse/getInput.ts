@@ -27,7 +27,7 @@ export const getInput = inputOf({
   ),
   at: atField(),
   ...pageFields(),
-  limit: limitField(l10n.t('The maximum number of rows or keys. Default: all in a terminal, and 100 for an agent.')),
+  limit: limitField(l10n.t('The maximum number of rows or keys.')),
   showManagedFields: field.flag(l10n.t('Includes metadata.managedFields.')),
   watch: flag(l10n.t('Prints the table, and then a line for each change.')),
   fieldSelector: option(l10n.t('Only objects with these fields: status.phase!=Running.')),

@@ -56,6 +56,8 @@ class RangeReading {
     refuseOptions(input, objectOptions, findOption(input, rangeOptions));
     refuseOptions(input, ['rangeEnd'], findOption(input, ['prefix']));
     refuseOptions(input, ['printValueOnly', 'countOnly'], findOption(input, ['keysOnly']));
+    // etcd counts without regard to these bounds.
+    refuseOptions(input, ['minCreateRev', 'maxCreateRev', 'minModRev', 'maxModRev'], findOption(input, ['countOnly']));
     this.spans = findSpans(input, context);
     context.completeness?.isAbout(this.spans);
   }
@@ -156,6 +158,10 @@ class RangeReading {
     if (rangeEnd !== undefined) {
       const ends = [key, rangeEnd].map(text => quoted(prefixFromInput(text)));
       warn?.(l10n.t('There are no keys in the range from {0} to {1}.', ...ends));
+      // `get deplyo web` has the form of a range.
+      if (/^[a-z][a-z.-]+$/.test(key) && /^[a-z\d][a-z\d.-]*$/.test(rangeEnd)) {
+        warn?.(l10n.t('If you meant a Kubernetes object: {0} is not a type of objects here.', ends[0] ?? ''));
+      }
     } else if (prefix || named?.kind === 'directory') {
       warn?.(noKeysText(prefixFromInput(key)));
     } else {

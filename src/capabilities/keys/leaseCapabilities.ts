@@ -155,6 +155,7 @@ function planGrant(cluster: ClusterSource, seconds: number): ClusterChange {
         level: 'good',
         // Scripts for etcdctl take the second word as the ID.
         sentence: l10n.t('Lease {0} was granted for {1}.', id, time),
+        lease: id,
         logLine: `Granted lease ${id} on ${configuration.id}`,
       };
     },

@@ -15,6 +15,7 @@ import { prefixFromInput } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
 import type { ReportSection, ReportView } from '#report/reportView';
 import { type Capability, field, inputOf, jsonFormat, type RunContext, readOptions, required } from '../capability';
+import { optionName } from '../commandText';
 import { atField, namedReader } from '../keyContent';
 import { createLeaseTest, leaseSelectionField, selectByLease } from '../leaseSelection';
 import {
@@ -83,7 +84,11 @@ export interface Search {
 const maxLines = 3;
 
 async function* find(source: Source, ...search: Parameters<typeof findMatches>): AsyncGenerator<UncheckedMatch> {
-  const [reader, { lease }, context] = search;
+  const [reader, { lease, regex, matchCase, in: place = 'keys' }, context] = search;
+  if (place !== 'values' && (regex || matchCase)) {
+    const name = optionName(regex ? 'regex' : 'matchCase');
+    throw new EtcdscopeError('input.badOption', { reason: 'conflict', name, found: `--in ${place}` });
+  }
   const isSelected = await createLeaseTest(source, lease, context);
   const matches = findMatches(...search);
   const selected = isSelected ? selectByLease(reader, matches, isSelected, context) : matches;

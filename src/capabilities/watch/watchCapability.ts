@@ -76,7 +76,8 @@ async function* watch(
   const key = prefixFromInput(input.prefix ?? '');
   const range = chooseRange(key, input, context);
   const ranges = await findPermittedRanges(source, range, context);
-  if (key.length > 0 && !input.rangeEnd) {
+  // Keys that were deleted can still have a history.
+  if (key.length > 0 && !input.rangeEnd && input.since === undefined) {
     await warnIfEmpty(store, key, range, context);
   }
   const since = await resolveStart(store, input, context);

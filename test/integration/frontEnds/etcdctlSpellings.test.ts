@@ -75,6 +75,36 @@ describe('the commands of etcdctl, beside etcdctl', function () {
     }
   });
 
+  it('prints members, health and alarms as scripts for etcdctl expect them', async () => {
+    for (const words of [
+      ['member', 'list'],
+      ['alarm', 'list'],
+    ]) {
+      assert.equal((await run(...words)).stdout, await etcd.etcdctl(words));
+    }
+    const asJson = ['member', 'list', '-w', 'json'];
+    assert.deepEqual(JSON.parse((await run(...asJson)).stdout).members, JSON.parse(await etcd.etcdctl(asJson)).members);
+    assert.match((await run('endpoint', 'health')).stdout, /^\S+ is healthy: took = [\d.]+ms\n$/);
+
+    const setAlarm = (action: string, memberID: string) =>
+      fetch(`${etcd.endpoints[0]}/v3/maintenance/alarm`, {
+        method: 'POST',
+        body: JSON.stringify({ action, memberID, alarm: 'NOSPACE' }),
+      });
+    const id = String(BigInt(`0x${(await etcd.etcdctl(['member', 'list'])).split(',')[0]}`));
+    await setAlarm('ACTIVATE', id);
+    try {
+      assert.equal((await run('alarm', 'list')).stdout.trim(), (await etcd.etcdctl(['alarm', 'list'])).trim());
+      const { code, stdout } = await run('endpoint', 'health', '--cluster', '-w', 'json');
+      assert.deepEqual([code, JSON.parse(stdout).map((row: { health: boolean }) => row.health)], [1, [false]]);
+    } finally {
+      await setAlarm('DEACTIVATE', id);
+    }
+    const partly = await run('endpoint', 'health', `--endpoints=${etcd.endpoints[0]},http://127.0.0.1:1`);
+    assert.equal(partly.code, 1);
+    assert.match(partly.stdout, /is healthy.*\nhttp:\/\/127\.0\.0\.1:1 is unhealthy/);
+  });
+
   it('deletes exactly the keys that etcdctl deletes', async () => {
     const cases = [['pods'], ['pods', '--prefix'], ['cm web'], ['x\\y'], ['no/a'], ['app/1', '--prefix', '--prev-kv']];
     for (const words of [...cases, ['\\x61'], ['app', '--prefix=false']]) {
@@ -98,6 +128,10 @@ describe('the commands of etcdctl, beside etcdctl', function () {
       'del --from-key a -y': /^etcdscope does not delete a range/,
       'del pods -n shop --prefix -y': /\nUse: etcdscope delete pods -n shop --prefix -y\n$/,
       'del a --prefix --confirm --dry-run -y': /^--confirm has no value/,
+      'del a -y --password --dry-run': /^--password has no value/,
+      'dell a -y': /\n {2}etcdscope del a -y\n$/,
+      'get a --prefx --endpoints http://root:secret@host:1': /--endpoints http:\/\/root:PASSWORD@host:1\n$/,
+      'search ^a --regex': /^--regex cannot be combined with --in keys/,
       txn: /^etcdscope does not run transactions with txn\.\n$/,
       'watch -i': /^etcdscope does not have the interactive mode/,
       'watch a -- echo': /^etcdscope does not run a command/,

@@ -12,7 +12,7 @@ import { nearestName } from '#core/kubernetes/nearestName';
 import { pluralOfKind } from '#core/kubernetes/objectKinds';
 import { builtInResources, type ObjectQuery, parseObjectQuery } from '#core/kubernetes/objectQuery';
 import { objectOfKey } from '#core/kubernetes/registryObjects';
-import { describeRegistryKey, partsOf, registryOfKey } from '#core/kubernetes/registryPath';
+import { describeRegistryKey, knownResources, partsOf, registryOfKey } from '#core/kubernetes/registryPath';
 import { keyFromInput, prefixFromInput } from '#report/keyInput';
 import { nameText } from '#report/messageText';
 import { knownRegistries } from '../../knownRegistries';
@@ -322,7 +322,8 @@ async function listNames({ reader }: Source, directory: string, typed: string, o
 /** Returns the built-in and custom types that begin with a text; none for a store without Kubernetes. */
 export async function completeType(source: Source, typed: string, options: CallOptions): Promise<readonly string[]> {
   const { names, hasKubernetes } = await listNames(source, definitions, typed, options);
-  return hasKubernetes ? [...[...builtInResources].filter(name => name.startsWith(typed)), ...names].sort() : [];
+  const builtIn = new Set([...knownResources].map(([directory, { resource = directory }]) => resource));
+  return hasKubernetes ? [...[...builtIn].filter(name => name.startsWith(typed)), ...names].sort() : [];
 }
 
 /** Returns the namespaces that begin with a text. */

@@ -183,10 +183,13 @@ export function inputTexts(): ErrorTexts<'input'> {
           case 'withoutPrefix':
             return l10n.t("'{0}' names all objects of a type. Add the name of one, or --prefix for all.", name);
           case 'selector':
-            return l10n.t("Labels select among the objects of a type, as in pods -l app=web. '{0}' is no type.", name);
+            return l10n.t(
+              "A selector chooses among the objects of a type, as in pods -l app=web. '{0}' is no type.",
+              name,
+            );
           case 'table':
             return l10n.t(
-              "The options -o wide and --watch require a type or an object, such as pods. For the key '{0}', use etcdscope get or etcdscope watch.",
+              "The options of a table, such as -o wide, --show-labels and --watch, require a type or an object, such as pods. For the key '{0}', use get without them, or watch.",
               name,
             );
           case 'page':
