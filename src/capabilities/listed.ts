@@ -59,7 +59,8 @@ type ListedCounts = Omit<Listed<unknown>, 'items'> & { readonly items: { readonl
 
 /**
  * Returns a headline that also says how much of its list is shown, if that is not all.
- * @param unit `rows` if the headline counts something else than the list has, such as keys of which several share a row.
+ * @param unit `rows` if the headline counts something else than the list has, such as keys of which several share a
+ * row.
  */
 export function headlineWithPage(
   sentence: string,

@@ -118,7 +118,9 @@ export async function complete(
   );
 }
 
-/** Returns the next word of the commands that begin with some words. Those of etcdctl count, unless they are refused. */
+/**
+ * Returns the next word of the commands that begin with some words. Those of etcdctl count, unless they are refused.
+ */
 function listCommands(typed: readonly string[], program: Command): readonly string[] {
   const own = program.commands.flatMap(command =>
     command.commands.length > 0 ? command.commands.map(each => `${command.name()} ${each.name()}`) : [command.name()],

@@ -262,7 +262,9 @@ function formatKeyAsJson({ key, createRevision, modRevision, version, value, lea
   return `{${fields.join(',')}}`;
 }
 
-/** Yields the JSON of etcdctl, in which keys and values are the stored bytes in base64. @throws as {@link printRange}. */
+/**
+ * Yields the JSON of etcdctl, in which keys and values are the stored bytes in base64. @throws as {@link printRange}.
+ */
 export async function* printRangeJson(source: Source, input: GetInput, context: RunContext): AsyncGenerator<string> {
   const reading = new RangeReading(source, input, context);
   let hasKeys = false;

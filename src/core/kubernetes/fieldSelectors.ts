@@ -1,4 +1,6 @@
-/** The option `--field-selector` of kubectl (kubernetes.io/docs/concepts/overview/working-with-objects/field-selectors). */
+/**
+ * The option `--field-selector` of kubectl (kubernetes.io/docs/concepts/overview/working-with-objects/field-selectors).
+ */
 import { EtcdscopeError } from '../base/errors';
 import { fieldAt, type JsonValue } from './json';
 

@@ -76,9 +76,16 @@ export function healthText(outcome: HealthOutcome, options: ReportOptions): Repo
   if (outcome.kind === 'unreached' || judgeClusterCondition(outcome.facts).outage) {
     return view;
   }
-  const sections = view.sections.map(section =>
-    section.findings ? { ...section, isBrief: true } : { ...section, isBackground: section.table !== undefined },
-  );
+  // Then the reasons why checks have no result are a warning, and not the usual gaps, such as missing metrics.
+  const lacksMembers = absentMembers(outcome.facts).length > 0 || outcome.facts.intermediaries !== undefined;
+  const sections = view.sections.map(section => {
+    if (section.findings) {
+      return { ...section, isBrief: true };
+    }
+    return section.table
+      ? { ...section, isBackground: true }
+      : { ...section, ...(lacksMembers && { isFolded: false }) };
+  });
   return { ...view, sections };
 }
 
