@@ -70,16 +70,19 @@ describe('the files of a release', () => {
     const cluster = `--endpoints=${etcd.endpoints}`;
     for (const [line, expected] of [
       [`health ${cluster}`, /passed/],
-      [`access add-user ${name} --certificate-only --yes ${cluster}`, new RegExp(`✓.*${name}`)],
+      [`access add-user ${name} --certificate-only --yes ${cluster}`, new RegExp(`^Added the user '${name}'`)],
       [`search needle --in values -o name ${cluster}`, /^\/app\/long\n$/],
       [`leftovers --endpoints=${large.endpoints}`, /10,000 keys/],
       ['diagnose logs.tgz', /cp-2 was removed from the cluster/],
       [`snapshot rebuild tmp/${name}.db --from member.tgz`, /revision/],
       [`get ns/kube-system --snapshot tmp/${name}.db`, /^kind: Namespace$/m],
       ['get /app/mode --snapshot state.db', /^from kine/],
+      [`sample tmp/${name}`, /^Wrote the sample/],
+      [`get deploy/web -n shop --snapshot tmp/${name}/backup.db`, /^kind: Deployment$/m],
     ] as const) {
       const { stdout, stderr } = await run(program, line);
-      assert.equal(stderr, '', line);
+      // A change of access prints what it means there.
+      assert.ok(stderr === '' || line.startsWith('access'), `${line}: ${stderr}`);
       assert.match(stdout, expected);
     }
     assert.match(

@@ -89,7 +89,7 @@ describe('the audit of what an EncryptionConfiguration encrypts', function () {
     it(`finds the plaintext that ${name} covers`, async () => {
       const { code, text } = await audit([encrypting('secrets'), encrypting(name)]);
       assert.equal(code, 1);
-      assert.match(text, /The policy is not met\. ✕ Not encrypted: /);
+      assert.match(text, /^✕ Not encrypted: .*The policy is not met\./);
       assert.ok(text.includes(headline), text);
     });
   }
@@ -101,7 +101,7 @@ describe('the audit of what an EncryptionConfiguration encrypts', function () {
 
   it('adds the configuration to a policy, and does not weaken the policy', async () => {
     const added = await audit([encrypting('secrets', 'configmaps')], '--policy', '{"secrets":["aescbc"]}');
-    assert.match(added.text, /The policy is not met\. ✕ Not encrypted: 1 ConfigMap\./);
+    assert.match(added.text, /^✕ Not encrypted: 1 ConfigMap\..*The policy is not met\./);
     const stricter = await audit([encrypting('secrets')], '--policy', '{"secrets":["kms v2"]}');
     assert.match(stricter.text, /Not as the policy requires: 1 Secret\./);
   });

@@ -38,7 +38,7 @@ describe('the audit in a pipeline', function () {
 
       const met = await run([...policy, '--encryption-configuration', configuration], environment);
       assert.deepEqual([met.code, met.stderr], [0, '']);
-      assert.match(textOf(met), /The policy is met\..*Encrypted now: 1 Secret\./);
+      assert.match(textOf(met), /Encrypted now: 1 Secret\..*The policy is met\./);
 
       await store.put(bytesFromText('/registry/secrets/shop/web'), plaintext);
       const report = join(folder, 'report.json');
@@ -51,7 +51,7 @@ describe('the audit in a pipeline', function () {
       await etcd.etcdctl(['snapshot', 'save', snapshot]);
       const ofFile = await run([...policy, '--snapshot', snapshot]);
       assert.deepEqual([ofFile.code, ofFile.stderr], [1, '']);
-      assert.match(textOf(ofFile), /The policy is not met\..*Not encrypted: 1 of 2 Secrets\./);
+      assert.match(textOf(ofFile), /Not encrypted: 1 of 2 Secrets\..*The policy is not met\./);
     }));
 
   it('does not call the policy violated by rotated keys of k3s, with or without an earlier configuration', () =>
@@ -91,13 +91,13 @@ describe('the audit in a pipeline', function () {
         run(['--policy', '{"secrets":[]}', ...args], { ETCDCTL_ENDPOINTS: etcd.endpoints.join() });
       const both = await audit();
       assert.equal(both.code, 1);
-      assert.match(textOf(both), /The policy is not met\..*Not encrypted: 1 of 2 Secrets\./);
+      assert.match(textOf(both), /Not encrypted: 1 of 2 Secrets\..*The policy is not met\./);
       assert.equal((await audit('--etcd-prefixes', 'registry')).code, 0);
       assert.equal((await audit('--etcd-prefixes', '/clusters/east/')).code, 1);
       // What is left of an old cluster can be Secrets alone.
       await store.deletePrefix(bytesFromText('/clusters/east/'));
       await store.put(bytesFromText('/old/secrets/shop/web'), plaintext);
-      assert.match(textOf(await audit()), /The policy is not met\..*Not encrypted: 1 of 2 Secrets\./);
+      assert.match(textOf(await audit()), /Not encrypted: 1 of 2 Secrets\..*The policy is not met\./);
     }));
 
   it('ends with 1 if there is no violation, but not everything could be checked', () =>

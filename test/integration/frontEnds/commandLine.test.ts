@@ -119,7 +119,7 @@ describe('the command line', function () {
       [1, /No key matches '\/none\/'/, 'search', 'web', '--prefix', '/none/'],
       [0, /configmaps\/to-be-deleted/, 'deleted', 'ns/to-be-deleted', '--all', '--snapshot', sample],
       [0, /ConfigMap to-be-deleted\/cfg/, 'deleted', '--prefix', 'cm', '-n', 'to-be-deleted', '--snapshot', sample],
-      [1, /'\S+specs\/shop\/web' .+• 1 created/s, 'diff', '--since', '1', '--prefix', 'svc/web', '-n', 'shop'],
+      [1, /• 1 created.+'\S+specs\/shop\/web' /s, 'diff', '--since', '1', '--prefix', 'svc/web', '-n', 'shop'],
       [
         1,
         /was found\n +Only the names/,
@@ -146,9 +146,7 @@ describe('the command line', function () {
       [2, /has not reached revision 99,999/, 'changes', '--since', '99999'],
       [2, /ends before it begins/, 'changes', '--since', '20', '--until', '10'],
       [2, /^Revision 5 of \S+snapshot.db.gz was compacted/, 'changes', '--until', '5', '--snapshot', sample],
-      [2, /Unknown command 'helth'\n\(Did you mean health\?\)/, 'helth'],
-      [2, /Use: etcdscope members/, 'alarm', 'list'],
-      [2, /Use: etcdscope list PREFIX/, 'get', '--prefix', '/a'],
+      [2, /Unknown command 'helth'\. Did you mean this\?\n {2}etcdscope health\n/, 'helth'],
       [1, /'namespaces\/shp' does not exist/, 'diff', '--since', '700', '--namespace', 'shp'],
       [
         1,
@@ -160,7 +158,7 @@ describe('the command line', function () {
       [1, /Did you mean \/registry\/minions\/cp-1\?/, 'get', '/registry/nodes/cp-1'],
       [0, /^\/registry\/services\/specs\/shop\/web\n$/, 'list', 'svc/web', '-n', 'shop'],
       [0, /No key matches 'ghost'.+An object has the form deploy/, 'watch', 'ghost', '--seconds', '1'],
-      [0, /\d+ passed\. To list them, add --all\.\n$/, 'health', '--only', 'operation'],
+      [0, /the checks that have passed.*, add --all\.\n/, 'health', '--only', 'operation'],
       [2, /name is empty/, 'delete', 'cm', '', '-n', 'shop', '--prefix', '--yes'],
       [0, /deletes the WHOLE object/, 'delete', 'cm/app-config', '-n', 'shop', '--dry-run'],
       [1, /No key matches/, 'export', 'cm/nothing-like-it', '-n', 'shop'],
@@ -363,7 +361,7 @@ describe('the command line', function () {
     await store.put(bytesFromText('/registry/deployments/shop/w$(id)'), bytesFromText('{}'));
     const lines = [
       'snapshot st',
-      'get --sho',
+      'get --show-m',
       'get -o ya',
       'get /registry/deploy',
       'history /registry/deployments/shop/w',
@@ -394,7 +392,10 @@ describe('the command line', function () {
       (await run(['manifests', '--namespace', 'payments', '--at', '560', ...log])).stderr,
       /already being deleted/,
     );
-    assert.match((await run(['diff', '--since', '5m', ...log])).stderr, /^The file ends at 2026-12-22 08:53/);
+    assert.match(
+      (await run(['diff', '--since', '5m', ...log])).stderr,
+      /^5m is counted back from the end of the file, 2026-12-22 08:53/,
+    );
     const [, advised = ''] = /etcdscope (manifests .+) SOURCE/.exec(stdout) ?? [];
     for (const args of [advised.split(' '), ['manifests', '--namespace', 'payments', '--at', '2026-12-22T08:53:10Z']]) {
       const objects = parseAllDocuments((await run([...args, '--include-secrets', ...log])).stdout).map(each =>

@@ -127,7 +127,13 @@ describe('the files of the command line', function () {
       return [code, String(stderr), await count('/full')];
     };
     await etcd.etcdctl(['put', '/full', '1']);
-    assert.match((await toFullDisk('delete', '/full', '--yes')).join(), /^2,Nothing was changed.*,1$/s);
+    // This format prints the plan first.
+    assert.match(
+      (await toFullDisk('delete', '/full', '--yes', '-o', 'markdown')).join(),
+      /^2,Nothing was changed.*,1$/s,
+    );
+    assert.match((await toFullDisk('delete', '/full', '--yes')).join(), /^0,Deleted '\/full'.*,0$/s);
+    await etcd.etcdctl(['put', '/full', '1']);
     assert.match((await toFullDisk('delete', '/full', '--yes', '-o', 'json')).join(), /^0,Deleted '\/full'.*,0$/s);
   });
 

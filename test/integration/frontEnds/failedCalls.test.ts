@@ -36,6 +36,7 @@ const changes: readonly Change[] = [
     writes: 'KV/Txn',
     undo: ['del /registry/configmaps/shop/ssa'],
   },
+  { line: 'lease grant 600', writes: 'Lease/LeaseGrant' },
   { line: `lease renew ${lease}`, writes: 'Lease/LeaseKeepAlive' },
   { line: `lease revoke ${lease}`, writes: 'Lease/LeaseRevoke' },
   { line: 'compact 100', writes: 'KV/Compact' },

@@ -95,7 +95,9 @@ describe('an answer from an incomplete source', function () {
       const runs = outputs.map(async output => {
         const { code, stdout, stderr } = await runCommandLine([...name.split(' '), ...args, ...options, '-o', output]);
         const isRefused = code === 2 && /Permission denied/.test(stderr);
-        if (!isRefused && (code !== 1 || !gap.test((stdout + stderr).replace(/\s+/g, ' ')))) {
+        // A search that has found something succeeds, and must still say what it has skipped.
+        const hasFound = name === 'search' && stdout.includes(recent);
+        if (!isRefused && (code !== (hasFound ? 0 : 1) || !gap.test((stdout + stderr).replace(/\s+/g, ' ')))) {
           silent.push(`${name} -o ${output}: ${code} ${stderr}`);
         }
       });
@@ -219,7 +221,7 @@ describe('an answer from an incomplete source', function () {
     ]);
     assert.deepEqual([manifests.code, /NOT INCLUDED.*encrypted/.test(manifests.stderr)], [1, true]);
     const search = await runCommandLine(['search', 'web', '--in=values', '-o', 'name', '--snapshot', sample]);
-    assert.deepEqual([search.code, /encrypted and were not searched/.test(search.stderr)], [1, true]);
+    assert.deepEqual([search.code, /encrypted and were not searched/.test(search.stderr)], [0, true]);
   });
 
   describe('for a user with few permissions', () => {

@@ -63,7 +63,7 @@ describe('answers that have a limit', function () {
     asAgent(async ask => {
       const pods = { what: 'get', key: 'pods -n many' };
       const pages = [await ask('read', pods)];
-      assert.match(pages[0] ?? '', /pods: 100 of 230\n.*Unhealthy: 3\..*skip 100\./);
+      assert.match(pages[0] ?? '', /pods: 100 of 230\n.*Unhealthy: 3\..*add "skip": 100\./);
       pages.push(await ask('read', { ...pods, skip: 100 }), await ask('read', { ...pods, skip: 200 }));
       assert.match(pages[2] ?? '', /pods: 30 of 230\n.*Unhealthy: 3\./);
       assert.equal(new Set(pages.join().match(/web-\d+/g)).size, 230);

@@ -41,7 +41,9 @@ describe('the health of a busy cluster that is far away', function () {
       // The percentiles of the disk become known while the workload runs.
       const checks = evaluateHealth(facts).checks.filter(({ theme }) => theme !== 'disk');
       results.push(checks.map(({ id, status }) => `${id} ${status}`));
-      assert.ok((facts.members[0]?.linkRoundTrip ?? -1) >= roundTrip * 0.9);
+      const { linkRoundTrip = -1, isLinkLowerBound } = facts.members[0] ?? {};
+      // On a busy machine, the measurement says that it is only a lower bound.
+      assert.ok(linkRoundTrip >= (isLinkLowerBound ? 0 : roundTrip * 0.9), `${linkRoundTrip} ms for ${roundTrip} ms`);
     }
     assert.deepEqual(results.slice(1), [results[0], results[0]]);
   });

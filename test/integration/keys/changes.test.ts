@@ -12,7 +12,6 @@ import { planDeletion } from '#core/writes/planDeletion';
 import { sparedKeys } from '#core/writes/sparedKeys';
 import { undoChanges, undoDeletion, undoOf } from '#core/writes/undo';
 import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
-import { eventually } from '#test/support/eventually';
 import { seededRandom } from '#test/support/seededRandom';
 
 const cases = 1000;
@@ -192,14 +191,22 @@ describe('changes of many keys', function () {
       const { revision } = await store.deletePrefix(prefix);
       const controller = new AbortController();
       const count = async () => (await store.range({ ...prefixRange(prefix), countOnly: true })).count;
-      const undoing = undoDeletion(store, prefix, revision, { signal: controller.signal });
-      await eventually('the first keys to be restored', async () => (await count()) > 0);
-      if (end === 'cancelled') {
-        controller.abort();
-      } else {
-        await store.maintenance.compact(etcd.endpoints[0] ?? '', revision + 1n, { timeoutMilliseconds: 5000 });
-      }
-      const { restored, isCancelled = false, reason } = await undoing;
+      const interrupt = async () =>
+        end === 'cancelled'
+          ? controller.abort()
+          : store.maintenance.compact(etcd.endpoints[0] ?? '', revision + 1n, { timeoutMilliseconds: 5000 });
+      // The writes wait for the interruption. Otherwise, all keys could be back before it arrives.
+      const undoer = await openEtcd({ endpoints: etcd.endpoints });
+      const write = undoer.writeTogether.bind(undoer);
+      let interruption: Promise<unknown> | undefined;
+      undoer.writeTogether = async (...given) => {
+        const result = await write(...given);
+        interruption ??= interrupt();
+        await interruption;
+        return result;
+      };
+      const undoing = undoDeletion(undoer, prefix, revision, { signal: controller.signal });
+      const { restored, isCancelled = false, reason } = await undoing.finally(() => undoer.close());
       assert.ok(restored > 0 && restored < desired.length);
       assert.equal(restored, await count());
       assert.deepEqual(

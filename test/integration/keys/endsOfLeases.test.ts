@@ -124,6 +124,6 @@ describe('the end of leases @newEtcd', function () {
       20_000,
     );
     const { stdout } = await runCommandLine(['lease', 'list', id, '--endpoints', etcd.endpoints.join()]);
-    assert.match(stdout, /none, but not revoked yet .*\/svc\/stuck/);
+    assert.match(stdout, /has expired, but is not revoked yet.*\/svc\/stuck/s);
   });
 });

@@ -317,7 +317,8 @@ describe('the gate for writes', function () {
     await store.put(namespace, sealed.seal(namespace, core('Namespace', {}), 'one'));
     const command = `put /registry/configmaps/shop/a --exact --file=${await fileWith(core('ConfigMap', {}))} --yes`;
     assert.match(await runWithoutKeys(command), /^2 .*would be plaintext/);
-    assert.match(await run(command), /^0 .*with the key 'one'/);
+    assert.match(await run(`${command} --dry-run`), /^0 .*with the key 'one'/);
+    assert.match(await run(command), /^0 Created /);
   });
 
   it('checks again right before it writes', async () => {

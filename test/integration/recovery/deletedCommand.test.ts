@@ -23,7 +23,7 @@ describe('etcdscope deleted', function () {
     const page = await print('ns/to-be-deleted', '--all', '--limit', '2', '--skip', '1');
     assert.match(
       page,
-      /2 of 6 are listed\. For the next ones, skip 3\..*1,039 {2}\/registry\/secrets\/to-be-deleted\/gone/s,
+      /2 of 6 are listed\. For the next ones, add --skip 3\..*1,039 {2}\/registry\/secrets\/to-be-deleted\/gone/s,
     );
   });
 
