@@ -136,14 +136,14 @@ function formatChangeAsJson(
   isRefused: boolean,
   outcome: ChangeOutcome | undefined,
 ): string {
-  const { level = 'information', sentence, note, lease } = outcome ?? {};
+  const { level = 'information', sentence, note, lease, undo } = outcome ?? {};
   return jsonText({
     question,
     consequences: effects,
     notes: listLines(consequences),
     mustType,
     isRefused,
-    outcome: outcome ? { level, sentence, note, lease } : null,
+    outcome: outcome ? { level, sentence, note, lease, revision: undo?.revision } : null,
   });
 }
 

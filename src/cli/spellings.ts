@@ -2,6 +2,7 @@
  * The table that translates the commands and options of etcdctl and kubectl into ours. An option that has the same name
  * and meaning needs no entry. The sources are etcdctl/README.md of etcd 3.4 to 3.7, and `kubectl get --help` of 1.34.
  */
+import { presentItems } from '#core/base/collections';
 import { hasOption, refusal, type TypedCommand, type TypedOption, withOption, withoutOptions } from './typedCommand';
 
 /** Returns the options that replace one. @throws UsageError. */
@@ -29,7 +30,6 @@ const refuse =
   () => {
     throw refusal(`etcdscope does not ${what}.`);
   };
-const withoutOperands = (typed: TypedCommand) => ({ ...typed, operands: [] });
 
 /** etcdctl writes "no limit" and "the current revision" as 0. */
 const unlessZero =
@@ -93,7 +93,7 @@ function asDeletionOfEtcdctl(typed: TypedCommand): TypedCommand {
       name: 'delete',
     });
   }
-  const operands = typed.operands.map(key => key.replaceAll('\\', '\\\\'));
+  const operands = typed.operands.map(asLiteralKey);
   const [key, rangeEnd, ...others] = operands;
   if (
     key === undefined ||
@@ -108,10 +108,6 @@ function asDeletionOfEtcdctl(typed: TypedCommand): TypedCommand {
     // The pipe could not print the previous values.
     const pipe = hasOption(typed, '--prev-kv') ? [] : deleteSelected(typed, range);
     throw refusal('etcdscope does not delete a range of keys.', ...pipe);
-  }
-  // Node.js has replaced the bytes that are not UTF-8, so this would be a different key.
-  if (key.includes('\uFFFD')) {
-    throw refusal('etcdscope does not take bytes that are not UTF-8 with del. Use delete, and write them as \\xff.');
   }
   return { ...typed, operands: [asExactKey(key)] };
 }
@@ -135,13 +131,26 @@ function refuseLeaseDetaching(typed: TypedCommand): TypedCommand {
   return typed;
 }
 
-/** etcdctl has the end of a range as an operand: `ROLE KEY END`. */
-function withRangeEnd(typed: TypedCommand): TypedCommand {
-  const [, , rangeEnd, ...others] = typed.operands;
-  if (rangeEnd === undefined) {
-    return typed;
+/**
+ * Returns a key of etcdctl, in which a backslash is a character like any other, in our notation.
+ * @throws UsageError if Node.js has replaced bytes that are not UTF-8, because that would be a different key.
+ */
+function asLiteralKey(key: string): string {
+  if (key.includes('\uFFFD')) {
+    throw refusal('etcdscope does not take bytes that are not UTF-8 here. With delete or access, write them as \\xff.');
   }
-  return withOption({ ...typed, operands: [...typed.operands.slice(0, 2), ...others] }, '--range-end', rangeEnd);
+  return key.replaceAll('\\', '\\\\');
+}
+
+/** Takes `ROLE KEY [END]` as etcdctl does, so that a permission never covers more keys than it would there. */
+function withRangeEnd(typed: TypedCommand): TypedCommand {
+  const [role, key, rangeEnd, ...others] = typed.operands;
+  const ends = presentItems([rangeEnd !== undefined, hasOption(typed, '--prefix'), hasOption(typed, '--from-key')]);
+  if (role === undefined || key === undefined || others.length > 0 || ends.length > 1 || rangeEnd === '') {
+    throw refusal('Nothing was changed: give a role and a key, and at most one of an end, --prefix and --from-key.');
+  }
+  const single = { ...typed, operands: [role, asLiteralKey(key)] };
+  return rangeEnd === undefined ? single : withOption(single, '--range-end', asLiteralKey(rangeEnd));
 }
 
 function withPermission(typed: TypedCommand): TypedCommand {
@@ -177,7 +186,19 @@ function asViewOfMembers(view: string, viewOfCluster = view): Spelling {
   return { ...ofMembers, adjust };
 }
 
-const ofAccess: Spelling = { command: 'access show', options: { '--detail': ignore }, adjust: withoutOperands };
+const ofAccess: Spelling = { command: 'access show', options: { '--detail': ignore } };
+
+function asAccessOf(option: string): Spelling {
+  const adjust = (typed: TypedCommand) => {
+    const [name, ...others] = typed.operands;
+    if (name === undefined || others.length > 0) {
+      throw refusal(`${typed.name} takes one name.`);
+    }
+    return withOption({ ...typed, operands: [] }, option, name);
+  };
+  return { ...ofAccess, adjust };
+}
+
 const ofCompaction: Spelling = { command: 'compact', options: { '--physical': ignore } };
 const ofHashes: Spelling = {
   ...ofMembers,
@@ -272,7 +293,7 @@ export const spellings: Readonly<Record<string, Spelling>> = {
   'auth enable': { command: 'access enable' },
   'auth disable': { refused: 'disable authentication' },
   'user list': ofAccess,
-  'user get': ofAccess,
+  'user get': asAccessOf('--of-user'),
   'user add': {
     command: 'access add-user',
     adjust: refusePasswordOperand,
@@ -287,7 +308,7 @@ export const spellings: Readonly<Record<string, Spelling>> = {
   'user grant-role': { command: 'access grant-role' },
   'user revoke-role': { command: 'access revoke-role' },
   'role list': ofAccess,
-  'role get': ofAccess,
+  'role get': asAccessOf('--of-role'),
   'role add': { refused: 'add a role without permissions. The command role grant-permission adds the role' },
   'role delete': { command: 'access delete-role' },
   'role grant-permission': { command: 'access grant', adjust: withPermission, options: { '--from-key': fromKey } },
@@ -314,7 +335,7 @@ export const spellings: Readonly<Record<string, Spelling>> = {
 /** What a user of etcdctl or kubectl must know about a command. The help prints it. */
 export const differences: Readonly<Record<string, readonly string[]>> = {
   get: [
-    'For one key, get prints only the value, and exits with 1 if the key does not exist.',
+    'For one key, get prints only the value, and exits with 1 if the key does not exist, also with -w json.',
     'Kubernetes objects are decoded. For the stored bytes, use --print-value-only or -o raw.',
     'A word such as pods is a type of objects if the cluster has it. With --prefix, it is always a key.',
     'A backslash in a key begins a byte, as in \\x00. Write a backslash itself as \\\\.',
@@ -335,12 +356,14 @@ export const differences: Readonly<Record<string, readonly string[]>> = {
   ],
   watch: [
     'watch always takes a prefix, so watch foo also shows foo1.',
-    'It prints one line for each write, with what has changed. -w json prints one JSON object in each line.',
+    'It prints one line for each write, with what has changed. -w json prints one JSON object for each write, with our own fields.',
   ],
   'other commands': [
     'Every write requires confirmation: an answer in a terminal, or --yes.',
     'endpoint status prints the report of members, and so does -w table. Both cover all members, and so does defrag.',
-    'The commands of user, role and auth run those of access.',
+    'The commands of user, role and auth run those of access. A permission for a role that does not exist adds the role.',
+    'put, del, lease, user and role print sentences and tables, instead of OK, a count or a list. Use the exit code, or -o json.',
+    'A lease ID that does not exist in hexadecimal is tried in decimal. Revoking a lease that has ended is no error.',
     'get, member list, endpoint and alarm list print the JSON of etcdctl, with a shorter header. The others have their own fields.',
   ],
 };

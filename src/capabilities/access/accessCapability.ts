@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import { throwIfAborted } from '#core/base/errors';
+import { EtcdscopeError, throwIfAborted } from '#core/base/errors';
 import { isInRange } from '#core/base/keyRange';
+import type { ShapeType } from '#core/base/shape';
 import type { Access } from '#core/etcd/accessRights';
 import { keyText } from '#core/keyspace/keyText';
 import type { KeyPermission } from '#core/keyspace/readableKeyspace';
@@ -19,7 +20,7 @@ import {
   type ReportView,
 } from '#report/reportView';
 import type { NotGoodVerdict } from '#report/verdict';
-import { type Capability, inputOf, jsonFormat } from '../capability';
+import { type Capability, field, inputOf, inTerminal, jsonFormat, type RunContext } from '../capability';
 import { nameField, namespaceFields } from '../nameFields';
 import { isSurprising, namesText, rightsText, root, usersOf, warnAboutRange } from './permissionTexts';
 
@@ -56,23 +57,46 @@ function grantsOf({ roles }: Access): readonly Grant[] {
 const input = inputOf({
   key: nameField('watch', l10n.t('Also lists who can read and write this key.')),
   ...namespaceFields(),
+  ofUser: inTerminal(field.text(l10n.t('Only this user and its roles. Fails if there is no such user.'))),
+  ofRole: inTerminal(field.text(l10n.t('Only this role and its users. Fails if there is no such role.'))),
 });
+type Input = ShapeType<typeof input>;
 
-export const accessCapability: Capability<
-  'cluster',
-  { readonly key?: string | undefined },
-  AccessReport,
-  AccessButton
-> = {
+/** @throws EtcdscopeError `key.notFound` for a missing user or role, because scripts test for one this way. */
+function selectAccess(access: Access, { ofUser, ofRole }: Input, { completeness }: RunContext): Access {
+  const users = [...access.users].filter(
+    ([name, roles]) => (ofUser ?? name) === name && (ofRole === undefined || roles.includes(ofRole)),
+  );
+  const rolesOfUser = ofUser === undefined ? undefined : (access.users.get(ofUser) ?? []);
+  const roles = [...access.roles].filter(
+    ([name]) => (ofRole ?? name) === name && rolesOfUser?.includes(name) !== false,
+  );
+  const [missing] = presentItems([
+    ofUser !== undefined && !access.users.has(ofUser) && { key: ofUser },
+    ofRole !== undefined && !access.roles.has(ofRole) && { key: ofRole },
+  ]);
+  if (missing && access.isComplete) {
+    throw new EtcdscopeError('key.notFound', missing);
+  }
+  if (missing) {
+    completeness?.omit(l10n.t('Only users with the role root can see other users and roles.'));
+  }
+  return { ...access, users: new Map(users), roles: new Map(roles) };
+}
+
+export const accessCapability: Capability<'cluster', Input, AccessReport, AccessButton> = {
   title: l10n.t('Show Access'),
   description: l10n.t('Lists users, roles and permissions, who can access a key, and ranges that are too wide.'),
   needs: 'cluster',
   effect: 'reads',
+  isNeverShortened: true,
   input,
-  run: async (source, { key }, { signal }) => {
+  run: async (source, given, context) => {
+    const { key } = given;
+    const { signal } = context;
     const { store, configuration } = source;
     store.requireEtcd();
-    const access = await store.access.read({ signal });
+    const access = selectAccess(await store.access.read({ signal }), given, context);
     const surprises = await Promise.all(
       grantsOf(access)
         .filter(isSurprising)

@@ -105,6 +105,32 @@ describe('the commands of etcdctl, beside etcdctl', function () {
     assert.match(partly.stdout, /is healthy.*\nhttp:\/\/127\.0\.0\.1:1 is unhealthy/);
   });
 
+  it('grants the ranges that etcdctl grants, and fails for a user or a role that does not exist', async () => {
+    await etcd.etcdctl(['role', 'add', 'theirs']);
+    for (const words of [['a'], ['b', 'd'], ['e\\\\', '--prefix'], ['f', '--from-key']]) {
+      await etcd.etcdctl(['role', 'grant-permission', 'theirs', 'read', ...words]);
+      assert.equal((await run('role', 'grant-permission', 'ours', 'read', ...words, '-y')).code, 0);
+    }
+    const readRole = async (name: string) => JSON.parse(await etcd.etcdctl(['role', 'get', name, '-w', 'json'])).perm;
+    assert.deepEqual(await readRole('ours'), await readRole('theirs'));
+    const { code, stdout } = await run('role', 'get', 'ours');
+    assert.deepEqual([code, stdout.includes('ours'), stdout.includes('theirs')], [0, true, false]);
+    assert.deepEqual([(await run('role', 'get', 'none')).code, (await run('user', 'get', 'none')).code], [1, 1]);
+  });
+
+  it('gives no good news about the members without a quorum @slow', async () => {
+    const three = await startEtcd({ members: 3 });
+    try {
+      await Promise.all(three.members.slice(1).map(member => member.kill()));
+      for (const line of ['member list', 'alarm list', 'endpoint health']) {
+        const { code, stderr } = await run(...line.split(' '), `--endpoints=${three.endpoints[0]}`);
+        assert.ok(code !== 0, `${line}: ${stderr}`);
+      }
+    } finally {
+      await three.stop();
+    }
+  });
+
   it('deletes exactly the keys that etcdctl deletes', async () => {
     const cases = [['pods'], ['pods', '--prefix'], ['cm web'], ['x\\y'], ['no/a'], ['app/1', '--prefix', '--prev-kv']];
     for (const words of [...cases, ['\\x61'], ['app', '--prefix=false']]) {
@@ -132,6 +158,8 @@ describe('the commands of etcdctl, beside etcdctl', function () {
       'dell a -y': /\n {2}etcdscope del a -y\n$/,
       'get a --prefx --endpoints http://root:secret@host:1': /--endpoints http:\/\/root:PASSWORD@host:1\n$/,
       'search ^a --regex': /^--regex cannot be combined with --in keys/,
+      'role grant-permission r read a --prefix false -y': /^Nothing was changed: give a role/,
+      'role grant-permission r read a --prefix --from-key -y': /^Nothing was changed: give a role/,
       txn: /^etcdscope does not run transactions with txn\.\n$/,
       'watch -i': /^etcdscope does not have the interactive mode/,
       'watch a -- echo': /^etcdscope does not run a command/,

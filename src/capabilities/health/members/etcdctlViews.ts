@@ -27,7 +27,12 @@ export function formatEtcdctlView({ lines, json }: EtcdctlView, format: 'text' |
   return format === 'json' ? exactJson(json) : lines.map(line => `${visibleText(line)}\n`).join('');
 }
 
-function listMembers({ memberList, clusterId }: ClusterFacts): EtcdctlView {
+function hasQuorum({ members }: ClusterFacts): boolean {
+  return members.some(({ status, linearizableRead }) => status.value && linearizableRead.value !== undefined);
+}
+
+function listMembers(facts: ClusterFacts): EtcdctlView {
+  const { memberList, clusterId } = facts;
   const members = (memberList.value ?? []).toSorted((a, b) => (a.id < b.id ? -1 : 1));
   return {
     lines: members.map(({ id, name, peerUrls, clientUrls, isLearner }) =>
@@ -46,23 +51,27 @@ function listMembers({ memberList, clusterId }: ClusterFacts): EtcdctlView {
           isLearner: isLearner || undefined,
         })),
     },
-    problem: memberList.value ? undefined : l10n.t('The member list could not be read. To see why, run members.'),
+    problem:
+      memberList.value && hasQuorum(facts)
+        ? undefined
+        : l10n.t('No member with a quorum has confirmed the member list. To see why, run members.'),
   };
 }
 
 /** The numbers of `AlarmType` in rpc.proto. */
 const alarmNumbers = { NOSPACE: 1, CORRUPT: 2, unknown: undefined };
 
-function listAlarms({ members }: ClusterFacts): EtcdctlView {
+function listAlarms(facts: ClusterFacts): EtcdctlView {
+  const { members } = facts;
   const formatAlarm = ({ memberId, type }: AlarmFacts) => `memberID:${memberId} alarm:${type}`;
   const byLine = new Map(members.flatMap(({ alarms }) => alarms.map(alarm => [formatAlarm(alarm), alarm] as const)));
   const alarms = [...byLine.values()].map(({ memberId, type }) => ({ memberID: memberId, alarm: alarmNumbers[type] }));
-  // A member that is cut off from the quorum can have missed an alarm.
-  const isKnown = members.some(({ status, linearizableRead }) => status.value && linearizableRead.value !== undefined);
   return {
     lines: [...byLine.keys()],
     json: { alarms: alarms.length > 0 ? alarms : undefined },
-    problem: isKnown ? undefined : l10n.t('Alarms can be missing, because no member with a quorum has answered.'),
+    problem: hasQuorum(facts)
+      ? undefined
+      : l10n.t('Alarms can be missing, because no member with a quorum has answered.'),
   };
 }
 
