@@ -13,6 +13,11 @@ import { createQueue, renewFileSeconds } from './tests/schedule.mjs';
 import { subjectNames } from './tests/subjects.mjs';
 import { chooseSuites, logFolder, partNames } from './tests/suites.mjs';
 
+// With the variables of a developer's own cluster, etcdctl refuses the options of the tests.
+for (const name of Object.keys(process.env).filter(each => each.startsWith('ETCDCTL_'))) {
+  delete process.env[name];
+}
+
 const usage = `  npm test                           the quick selection
   npm test -- --subject watch        everything about a subject, in all suites
   npm test -- unit host              all tests of these suites; a name also selects the suites that begin with it
