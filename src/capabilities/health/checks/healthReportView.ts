@@ -76,15 +76,13 @@ export function healthText(outcome: HealthOutcome, options: ReportOptions): Repo
   if (outcome.kind === 'unreached' || judgeClusterCondition(outcome.facts).outage) {
     return view;
   }
-  // Then the reasons why checks have no result are a warning, and not the usual gaps, such as missing metrics.
+  // Then the members and the checks without a result are a warning, and not the usual gaps, such as missing metrics.
   const lacksMembers = absentMembers(outcome.facts).length > 0 || outcome.facts.intermediaries !== undefined;
   const sections = view.sections.map(section => {
     if (section.findings) {
       return { ...section, isBrief: true };
     }
-    return section.table
-      ? { ...section, isBackground: true }
-      : { ...section, ...(lacksMembers && { isFolded: false }) };
+    return lacksMembers ? { ...section, isFolded: false } : { ...section, isBackground: section.table !== undefined };
   });
   return { ...view, sections };
 }
