@@ -441,6 +441,12 @@ async function withListAsTable(view: AnyReport): Promise<AnyReport> {
 /** The next steps are commands in a terminal, and buttons in a tab. */
 const nextStepSections = ['As It Was Before This', 'More', 'Copy the Write-Ahead Log'];
 const nextSteps = /\n +Key: .*| To list more, add .*/g;
+/** A tab has these below its verdict, and a terminal beside the lines and at the end. */
+const counts =
+  / \d+ of \d+ lines are shown\.| (Writes (in this span|since the history begins)|Routine, such as [^:]*): [\d,]+\./g;
+/** Each front end names its own option, field or button. */
+const ownAdvice =
+  /(add --)?skip \d+|add --encryption-configuration FILE, [\w ]+|choose the EncryptionConfiguration [\w ]+|(etcdscope changes|the History of the cluster) reads|(?<=that it does not know\. ).*/g;
 /** Only a tab holds deleted values, and names the version of the extension. */
 const onlyInTab = /\n +The values stay available until .*|(?<=etcdscope) \d+\.\d+\.\d+/g;
 /** People get the age of a backup and its keys from `snapshot check`, which agents cannot run. */
@@ -450,12 +456,16 @@ const time = /(\d{4}-\d\d-\d\d[ T]|\w{3} \d+, \d{4}, )?\d\d:\d\d:\d\d( UTC|\.\d+
 
 /** Returns the verdict, the notice, and the lines below the titles of the sections. */
 function listLines(text: string, { varies, extraSection, hasTwoHeadlines }: Question): readonly string[] {
-  const [_header, verdict = '', ...sections] = text
+  const [verdict = '', ...sections] = text
+    .replaceAll(counts, '')
+    .replaceAll(ownAdvice, 'ADVICE')
     .replaceAll(nextSteps, '')
     .replaceAll(onlyInTab, '')
     .replaceAll(onlyForAgent, '')
     .replaceAll(/\/\S*etcdscope-test-\w+\//g, '')
-    .split(/\n\n+(?=\S)/);
+    .split(/\n\n+(?=\S)/)
+    // The last paragraph says what was read.
+    .slice(0, -1);
   const rows = sections.flatMap(section => {
     const [title = '', ...lines] = section.split('\n');
     return title === extraSection || nextStepSections.includes(title) ? [] : lines;

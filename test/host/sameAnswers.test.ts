@@ -99,9 +99,9 @@ describe('a window and a terminal', function () {
     assertIncludes(loaded.dialogs[1]?.detail ?? '', reason);
     assert.equal((await cluster.get(key))?.modRevision, revision);
 
-    const forced = await inTerminal('put', web, '--file', file, '--yes', '--skip-validation');
-    assert.equal(forced.code, 0);
-    assert.match(forced.stdout, /What changes: spec\.replicas \d+ → -3/);
+    const force = ['put', web, '--file', file, '--yes', '--skip-validation'];
+    assert.match((await inTerminal(...force, '--dry-run')).stdout, /What changes: spec\.replicas \d+ → -3/);
+    assert.match((await inTerminal(...force)).stdout, /^Updated /);
   });
 
   it('do not replace an encrypted Secret with plaintext', async function () {
@@ -180,7 +180,7 @@ describe('a window and a terminal', function () {
     assert.equal(shown.headline, `${page.total} deleted keys were found`);
     assert.match(shown.text, /in an unused part of the file/);
     const restored = await inTerminal('restore', keys[0].key, '--from', path, '--yes');
-    assert.match(restored.stdout, /CAN BE OUTDATED.*Restored/s);
+    assert.match(restored.stderr + restored.stdout, /CAN BE OUTDATED.*Restored/s);
   });
 
   it('take no writes from a file that disagrees with a restored cluster', async () => {

@@ -92,7 +92,9 @@ describe('encryption at rest', function () {
     const { verdict, sections } = (await audited()).report;
     const { stdout } = await runCommandLine(['audit', '-o', 'json'], { ETCDCTL_ENDPOINTS: etcd.endpoints.join() });
     const printed = JSON.parse(stdout);
-    assert.deepEqual(verdict, printed.verdict);
+    // Each names its own way to give the keys.
+    const withoutAdvice = (each: object) => JSON.stringify(each).replace(/old keys, [^.]+\./, '');
+    assert.deepEqual(JSON.parse(withoutAdvice(verdict)), JSON.parse(withoutAdvice(printed.verdict)));
     // The report omits the violation of the policy, because the finding about plaintext has the same objects.
     const distinct = printed.report.findings.filter(({ code }: { code: string }) => code !== 'policyViolated');
     assert.equal(sections.flatMap(({ findings = [] }) => findings).length, distinct.length);

@@ -35,7 +35,7 @@ describe('inspecting a keyspace', function () {
     const analyze = () => vscode.commands.executeCommand<ReportView>(commands.analyzeSpace, { connectionId });
     const first = await analyze();
     assert.match(first.verdict.detail, /^\/registry\/configmaps\/data-platform\/big-500k takes \d+% of/);
-    assert.match(first.verdict.sentence, /^[\d.]+ MiB of 2 GiB: nothing to do$/);
+    assert.match(first.verdict.sentence, /^[\d.]+ MiB on disk, of a quota of 2 GiB: nothing to do$/);
     const titles = ({ sections }: ReportView) => sections.map(({ title }) => title);
     assert.ok(!titles(first).includes('What Has Changed'));
     assert.ok(titles(await analyze()).includes('What Has Changed'));

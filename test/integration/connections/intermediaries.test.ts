@@ -75,7 +75,7 @@ describe('what is between a connection and its members @slow', function () {
       assert.match(await answer(team, 'health'), /through a gRPC proxy with a namespace/);
       for (const command of [['health', '--all'], ['members']]) {
         const text = await answer(team, ...command);
-        assert.match(text, /through a gRPC proxy with a namespace[\s\S]+reads through the proxy succeed/);
+        assert.match(text, /reads through the proxy succeed[\s\S]+through a gRPC proxy with a namespace/);
         assert.doesNotMatch(text, falseAlarm);
         assert.doesNotMatch(text, /only member|· 1 member/);
       }

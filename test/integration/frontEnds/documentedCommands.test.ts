@@ -103,7 +103,7 @@ describe('the commands in the documentation', () => {
           line.matchAll(/'([^']*)'|\S+/g),
           ([word, quoted]) => quoted ?? placeholders[word] ?? word,
         ).slice(1);
-        const isChange = /^etcdscope (put|import|delete|restore|access|snapshot save|lease re\w+) /.test(line);
+        const isChange = /^etcdscope (put|import|delete|restore|access|snapshot save|lease (grant|re\w+)) /.test(line);
         const timeLimit = words[0] === 'watch' || words[0] === 'load' ? ['--seconds=1'] : [];
         const added = isChange ? ['--dry-run'] : timeLimit;
         const { code, stdout, stderr } = await runCommandLine(
