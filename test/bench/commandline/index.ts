@@ -27,7 +27,11 @@ export async function run(args: readonly string[]): Promise<void> {
       bench: 'commandline',
       rounds: 5,
       rival: { name: `etcdctl, ${keys} keys`, run: () => timeOf(etcd.binaries.etcdctl, ...allKeys) },
-      works: [own('list /registry/', { ratio: 0.1 }), own('list /registry/ --recursive', { ratio: 0.6 })],
+      works: [
+        own('list /registry/', { ratio: 0.1 }),
+        own('list /registry/ --recursive', { ratio: 0.6 }),
+        own('get /registry/ --prefix --keys-only'),
+      ],
     });
   } finally {
     await etcd.stop();

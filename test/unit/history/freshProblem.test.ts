@@ -11,13 +11,13 @@ describe('an incident that is only seconds old @slow', () => {
 
   it('leads from refused Pods to the parameters of the admission policy', async () => {
     const timeline = await run('policy-parameter', '07:22:44', 'changes');
-    assert.match(timeline, /First\n.*ConfigMap policy\/registries.*\n.*Likely cause/);
+    assert.match(timeline, /First\n(?:.*lines are shown.*\n)?.*ConfigMap policy\/registries.*\n.*Likely cause/);
     assert.doesNotMatch(timeline, /has ended/);
   });
 
   it('does not call a waiting rollout healthy, and omits problem from before the span', async () => {
     const timeline = await run('compacted-probe', '07:23:28', 'changes');
-    assert.match(timeline, /First\n.*Deployment video\/app.*\/readyz/);
+    assert.match(timeline, /First\n(?:.*lines are shown.*\n)?.*Deployment video\/app.*\/readyz/);
     assert.doesNotMatch(timeline, /FailedCreate/);
   });
 

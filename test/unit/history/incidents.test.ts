@@ -365,7 +365,7 @@ describe('the cause of a recorded incident @slow', function () {
   it('ranks above the counters of Patroni', () =>
     withSource(join(repositoryRoot, 'test/fixtures/programs/patroni.db.gz'), async source => {
       const text = textOf(await runToResult(whatChangedCapability, source, { since: '22' }));
-      assert.match(text, /First\n.*Revision 32 · \S+config is no longer valid JSON/);
+      assert.match(text, /First\n(?:.*lines are shown.*\n)?.*Revision 32 · \S+config is no longer valid JSON/);
       assert.match(text, /Revision 40 · \S+leader has lost its lease, and no longer expires: pg1 → ghost/);
       assert.match(text, /Revision 34 · \S+leader was deleted by a client, not by its lease/);
       assert.doesNotMatch(text, /(xlog_location|optime) \d/);
