@@ -81,7 +81,10 @@ describe('the writers of an object, with a real API server', function () {
       // Without this, the old status counts as the result of the edit, and `settled` returns during the rollout.
       direct.metadata.generation++;
       await api.replace(`${deployments}/through?fieldManager=etcdscope`, through);
-      assert.match(await run('put', '/registry/deployments/default/direct', JSON.stringify(direct), '--yes'), /Wrote/);
+      assert.match(
+        await run('put', '/registry/deployments/default/direct', JSON.stringify(direct), '--yes'),
+        /^Updated/,
+      );
       // The API server rewrites the entries with the next status, and would discard all of them for a malformed one.
       await Promise.all(names.map(settled));
       assert.deepEqual(await fieldsOf('direct'), await fieldsOf('through'));

@@ -81,7 +81,7 @@ describe('what is between a connection and its members @slow', function () {
       }
       assert.match(
         await answer(gateway, 'members'),
-        /load balancer for connections[\s\S]+All 3 voting members reachable/,
+        /All 3 voting members reachable[\s\S]+load balancer for connections/,
       );
     });
 

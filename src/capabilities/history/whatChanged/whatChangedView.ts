@@ -194,11 +194,7 @@ export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
     commands: [`(umask 077; ${timeline.logCopy}); etcdscope changes --wal member.tgz`],
   };
   const offers = presentItems([
-    // For a cluster, this must be done before the next compaction. A file can wait.
-    ...beforeThisSections(timeline.source, timeline.files, moments).map(section => ({
-      ...section,
-      isBackground: timeline.files.length > 0,
-    })),
+    ...beforeThisSections(timeline.source, timeline.files, moments),
     timeline.logCopy ? fetching : undefined,
   ]);
   const limit = Math.min(maxLines, timeline.lines.length + timeline.omittedLines);
