@@ -31,6 +31,8 @@ export class ShownLines {
   private first = firstNumber;
   private lines: readonly ShownLine[] = [];
   private readonly openIds = new Set<number>();
+  /** The line that was just unfolded keeps its place. The message that selects it can arrive later. */
+  private toggledId: number | undefined;
 
   get onScreen(): readonly ListLine[] {
     return this.slice().map(({ line }) => line);
@@ -46,6 +48,7 @@ export class ShownLines {
   }
 
   toggle(id: number): void {
+    this.toggledId = id;
     if (!this.openIds.delete(id)) {
       this.openIds.add(id);
     }
@@ -67,7 +70,8 @@ export class ShownLines {
       ...(this.openIds.has(line.id) ? list.unfold(line) : []).map(each => ({ line: each, isInFold: true })),
     ]);
     const indexIn = (all: readonly ShownLine[], id: number | undefined) => all.findIndex(({ line }) => line.id === id);
-    const candidates = [this.selectedId, ...this.onScreen.map(({ id }) => id)];
+    const candidates = [this.toggledId, this.selectedId, ...this.onScreen.map(({ id }) => id)];
+    this.toggledId = undefined;
     const anchor = candidates.find(id => indexIn(this.lines, id) >= 0 && indexIn(lines, id) >= 0);
     this.first += anchor === undefined ? 0 : indexIn(this.lines, anchor) - indexIn(lines, anchor);
     this.lines = lines;
