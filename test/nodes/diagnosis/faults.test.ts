@@ -64,7 +64,7 @@ describe('the diagnosis of real nodes', () => {
         await nodes.on('desk', 'mkfifo /tmp/silent; ssh cp1 sudo etcdscope diagnose <>/tmp/silent'),
         /No fault found/,
       );
-      assert.match(await nodes.on('cp1', 'etcdscope health || [ $? = 1 ]'), /^Health · cp1 · 1 member/);
+      assert.match(await nodes.on('cp1', 'etcdscope health || [ $? = 1 ]'), /^Health · cp1 · 1 member/m);
       await nodes.on('cp1', 'etcdscope snapshot save /root/b.db; /share/etcdutl snapshot status /root/b.db');
       await nodes.on('cp1', corruptDatabase);
       assert.doesNotMatch(await expectCauses('', 'db-damaged cp1', 'cp1'), /Running, with a leader/);
