@@ -66,7 +66,7 @@ const input = inputOf({
     ...field.file(l10n.t('The file that contains the value. Without both, it is read from a pipe.')),
     takesPipe: true,
   },
-  ttl: timeToLiveField(l10n.t('Has etcd delete the key after this time, such as 30s or 2h.')),
+  ttl: timeToLiveField(l10n.t('The time after which etcd deletes the key, such as 30s or 2h.')),
   lease: field.text(
     l10n.t('Attaches the key to an existing lease, by its hexadecimal or decimal ID. With 0, the key has no lease.'),
     isLeaseId,
