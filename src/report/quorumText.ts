@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { QuorumFacts } from '#core/health/healthFacts';
+import { frontEnd } from './frontEnd';
 import { numberText, numberTexts } from './messageText';
 
 /** Returns how many voting members are reachable and how many more can fail, as a sentence without a period. */
@@ -82,9 +83,11 @@ export function forceNewClusterAdvice(): string {
 
 /** Returns what to do about members that can be reached only from their own nodes. */
 export function ownNodesAdvice(): string {
-  return l10n.t(
-    'Each member listens only on its own node. Name all nodes: each with its own --ssh, or as the ssh hosts of the connection.',
-  );
+  return frontEnd.isTerminal
+    ? l10n.t(
+        'Each member listens only on its own node. Name all nodes: each with its own --ssh, or as the ssh hosts of the connection.',
+      )
+    : l10n.t('Each member listens only on its own node. Name all nodes as the ssh hosts of the connection.');
 }
 
 /** Returns what to do about an ssh host that leads to no member. */

@@ -1,31 +1,15 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runInNewContext } from 'node:vm';
 import { repositoryRoot } from '#test/support/repositoryRoot';
+import { readTranslatedTexts } from '#test/support/translatedTexts';
 
 type Texts = Readonly<Record<string, string>>;
 
 const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
 
-/**
- * Returns the first argument of every `l10n.t`, in the order of the files, so that a translator finds related texts
- * together.
- */
 function textsOfCode(): Texts {
-  const files = ['src', 'media'].flatMap(folder =>
-    readdirSync(join(repositoryRoot, folder), { recursive: true, encoding: 'utf8' }).map(name => join(folder, name)),
-  );
-  const texts = files
-    .filter(name => name.endsWith('.ts'))
-    .sort()
-    .flatMap(name =>
-      [...read(name).matchAll(/l10n\.t\(\s*('(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*")?/g)].map(([, literal]) => {
-        assert.ok(literal, `${name} passes something else than a string literal to l10n.t`);
-        return literal;
-      }),
-    );
-  return Object.fromEntries((runInNewContext(`[${texts.join()}]`) as string[]).map(text => [text, text]));
+  return Object.fromEntries(readTranslatedTexts(['src', 'media']).map(text => [text, text]));
 }
 
 /** What a translation must keep: its places for values, its icons and the targets of its links. */

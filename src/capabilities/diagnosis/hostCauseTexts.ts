@@ -18,6 +18,7 @@ import { setupPlaceholders } from '#core/nodes/nodeSetup';
 import { type NodeStep, stepsOn } from '#core/nodes/nodeStep';
 import { hostOfUrl } from '#core/nodes/urlParts';
 import { millisecondsText, shortened } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import type { CauseText, Words } from './causeText';
 import {
   adviseOnQuorum,
@@ -409,7 +410,7 @@ function moveWithoutQuorum({ cluster, members }: Words, moves: readonly NodeStep
   const [newest] = listNewestMembers(cluster);
   if (!newest) {
     return {
-      remedy: `${lost} ${l10n.t('Otherwise, diagnose all nodes with --ssh, to find the one with the newest data.')}`,
+      remedy: `${lost} ${l10n.t('Otherwise, run {0} for all nodes, to find the one with the newest data.', nameCommand('diagnose --ssh'))}`,
     };
   }
   const copy = copyData(cluster, newest);

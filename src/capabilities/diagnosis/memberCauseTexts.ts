@@ -13,6 +13,7 @@ import { formatInitialCluster } from '#core/nodes/nodeSetup';
 import { type NodeStep, stepsOn } from '#core/nodes/nodeStep';
 import { joinExisting, planJoin } from '#core/nodes/planRejoin';
 import { shortened } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import { comment } from '#report/printSteps';
 import { forceNewClusterAdvice } from '#report/quorumText';
 import type { CauseText, Words } from './causeText';
@@ -115,7 +116,8 @@ function describeSharedIdentity({ members, names, quoted }: Words): CauseText {
         : l10n.t('Several members have the same ID'),
     meaning: l10n.t('Either a data directory was copied, or a restore was given a wrong name or peer URL.'),
     remedy: l10n.t(
-      'Diagnose all nodes with --ssh, which compares their files. If a majority serves, only this member must be replaced.',
+      'Run {0} for all nodes, to compare their files. If a majority serves, only this member must be replaced.',
+      nameCommand('diagnose --ssh'),
     ),
     danger: l10n.t('Do not restore a backup before you know that no majority serves.'),
   };

@@ -8,6 +8,7 @@ import type { RemarkId, SymptomId } from '#core/diagnosis/finding';
 import { mergedSpans, type RunPeriod } from '#core/diagnosis/memberRun';
 import { distributionOf } from '#core/nodes/distributions';
 import { andMore, durationText, millisecondsText, nameText, shortened, textLanguage } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import { dateTimeText } from '#report/timeText';
 import type { Words } from './causeText';
 import { programText } from './programTexts';
@@ -316,6 +317,6 @@ export function unreadText(reason: UnreadDiagnosticReason): string {
     privateKey: l10n.t('is a private key, which is never needed'),
     unreadable: l10n.t('cannot be read completely'),
     tooMany: l10n.t('was not read completely, because there are too many files or lines'),
-    snapshot: l10n.t('is a snapshot: check it with Snapshot Status'),
+    snapshot: l10n.t('is a snapshot: check it with {0}', nameCommand('snapshot status')),
   }[reason];
 }

@@ -262,7 +262,7 @@ export function programText({ message, subject = '', quoted, members, names }: W
     changedCluster: {
       title: l10n.t('Patroni gets answers from different clusters of etcd'),
       remedy: l10n.t(
-        'Once, after a restore, that is expected. If it repeats, its hosts have formed separate clusters, which can each elect a primary: diagnose all of them with --endpoints.',
+        'Once, after a restore, that is expected. If it repeats, its hosts have formed separate clusters, which can each elect a primary: diagnose the endpoints of all of them together.',
       ),
     },
     oldForApisix: {

@@ -11,6 +11,7 @@ import { hasQuorum, servesEmptyCluster } from '#core/diagnosis/membership';
 import { findBrokenRule, type ProposedChange } from '#core/diagnosis/safetyRules';
 import { isMajority } from '#core/health/memberState';
 import type { StepKind } from '#core/nodes/nodeStep';
+import { nameCommand } from '#report/nameCommand';
 import type { CauseText } from './causeText';
 import { adviseOnQuorum, namesOfMembers, othersAreNewer, type Remedy, writeRepairFor } from './remedies';
 
@@ -79,7 +80,7 @@ export function makeRemedySafe(diagnosis: Diagnosis, cause: Finding, text: Cause
 function adviseOnReplacing({ cluster }: Diagnosis, { members }: Finding): string {
   const majority = l10n.t('A majority of the members serves, so the cluster requires no restore.');
   if (members.length === 0) {
-    return `${majority} ${l10n.t('Diagnose all nodes with --ssh to find the member at fault.')}`;
+    return `${majority} ${l10n.t('Run {0} for all nodes, to find the member at fault.', nameCommand('diagnose --ssh'))}`;
   }
   const command = writeRepairFor(cluster, { replace: members.map(({ name }) => name) });
   return `${majority} ${l10n.t('Replace only {0}: {1}', namesOfMembers(members), command)}`;

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { EditProblem, ExpectedType } from '#core/kubernetes/editError';
+import { frontEnd } from '#report/frontEnd';
 import { shortened } from '#report/messageText';
 
 /** Returns a sentence that explains why a text cannot be stored, shown at the position of the problem. */
@@ -27,10 +28,15 @@ export function editProblemSentence(problem: EditProblem): string {
     nameMismatch: l10n.t('The name must match the key.'),
     namespaceMismatch: l10n.t('The namespace must match the key.'),
     identityChanged: l10n.t("'{field}' of a stored object cannot be changed. Keep its stored value.", { field }),
-    uidRemoved: l10n.t(
-      "'{field}' cannot be removed: Kubernetes recognizes the object by it, and would delete what the object owns. Undo this edit, or load a manifest without it with Load Value from File….",
-      { field },
-    ),
+    uidRemoved: frontEnd.isTerminal
+      ? l10n.t(
+          "'{field}' cannot be removed: Kubernetes recognizes the object by it, and would delete what the object owns.",
+          { field },
+        )
+      : l10n.t(
+          "'{field}' cannot be removed: Kubernetes recognizes the object by it, and would delete what the object owns. Undo this edit, or load a manifest without it with Load Value from File….",
+          { field },
+        ),
     missingClusterIp: l10n.t(
       "'{field}' is missing, and only the API server can allocate an address. Write None for a headless Service, or create it with kubectl.",
       { field },

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
 import type { NotAskedReason, Problem } from '#core/health/fact';
+import { nameCommand } from '../nameCommand';
 import { ownNodesAdvice } from '../quorumText';
 import { errorSummary, writeSentence } from './errorSentences';
 import { errorSubject } from './errorSubject';
@@ -138,7 +139,8 @@ function notAskedTexts(): Readonly<Record<NotAskedReason, ProblemText>> {
     tooManyObjects: {
       summary: l10n.t('not checked'),
       sentence: l10n.t(
-        'A health check does not read this many objects. Find Leftovers, or etcdscope leftovers, checks all of them.',
+        'A health check does not read this many objects. Run {0} to check all of them.',
+        nameCommand('leftovers'),
       ),
     },
     notWanted: { summary: l10n.t('not checked'), sentence: l10n.t('This was not checked.') },

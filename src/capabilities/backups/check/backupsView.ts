@@ -142,9 +142,8 @@ export function backupsView(survey: BackupSurvey): ReportView<BackupsButton> {
     verdict: judgeBackups(survey),
     verdictActions: [
       { id: 'setLocation', label: l10n.t('Set Location…'), isPrimary: !hasLocation },
-      // The texts of the checks name the options of the command line.
       ...offeredActions(
-        [lacks('pki'), 'setPki', l10n.t('Saved CA (--pki)…')],
+        [lacks('pki'), 'setPki', l10n.t('Set Saved CA…')],
         [lacks('encryption'), 'setEncryptionConfiguration', l10n.t('Set EncryptionConfiguration…')],
         [hasLocation && newest, 'drill', l10n.t('Run a Restore Drill')],
       ),

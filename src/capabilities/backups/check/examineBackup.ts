@@ -7,6 +7,7 @@ import { settleAsFact } from '#core/health/fact';
 import type { BackupChain } from '#core/snapshot/rebuildAccount';
 import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
 import { findDatabaseRelease, isOlderRelease } from '#core/snapshot/snapshotDescription';
+import { frontEnd } from '#report/frontEnd';
 import { keysText, numberText, shortened } from '#report/messageText';
 import { readConfiguration, readKeyFile } from '../../encryption/shared/readConfiguration';
 import { namespaceKeys } from '../../knownRegistries';
@@ -78,7 +79,7 @@ async function judgeCluster(
   if (typeof cluster !== 'object') {
     return {
       level: 'unknown',
-      sentence: cluster ?? l10n.t('Name the cluster with --ssh, --endpoints or --connection.'),
+      sentence: cluster ?? askForCluster(),
     };
   }
   const { value: relation, problem } = await settleAsFact(findRelation(backup, cluster));
@@ -161,10 +162,9 @@ async function judgeEncryption(
     return undefined;
   }
   if (keyFile === undefined) {
-    const sentence = l10n.t(
-      'It requires these keys: {0}. Give your saved copy with --encryption-configuration.',
-      names,
-    );
+    const sentence = frontEnd.isTerminal
+      ? l10n.t('It requires these keys: {0}. Give your saved copy with --encryption-configuration.', names)
+      : l10n.t('It requires these keys: {0}. Choose your saved copy with Set EncryptionConfiguration.', names);
     return names ? { level: 'unknown', sentence } : withoutKeys;
   }
   try {
@@ -208,11 +208,19 @@ async function judgeToken({ reader }: SnapshotSource, { keyFile }: Expectations)
   if (given?.kind !== 'token') {
     return {
       level: 'unknown',
-      sentence: l10n.t('k3s and RKE2 require the token of the servers. Give its file with --encryption-configuration.'),
+      sentence: frontEnd.isTerminal
+        ? l10n.t('k3s and RKE2 require the token of the servers. Give its file with --encryption-configuration.')
+        : l10n.t('k3s and RKE2 require the token of the servers. Choose its file with Set EncryptionConfiguration.'),
     };
   }
   return readBootstrapConfiguration(reader, given.password).then(
     (): Judgment => ({ level: 'good', sentence: l10n.t('They are in the backup, and the given token opens them.') }),
     error => judgeFailure('bad', error),
   );
+}
+
+function askForCluster(): string {
+  return frontEnd.isTerminal
+    ? l10n.t('Name the cluster with --ssh, --endpoints or --connection.')
+    : l10n.t('There is no cluster to compare with.');
 }

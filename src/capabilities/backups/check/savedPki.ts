@@ -7,6 +7,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import { archiveEntries, readSmallEntries, readSmallFiles } from '#core/snapshot/archiveEntries';
 import { peekFormat } from '#core/snapshot/backupRows';
+import { frontEnd } from '#report/frontEnd';
 import { shortened } from '#report/messageText';
 import type { BackupStorage, Judgment } from './backupAccess';
 import { type BackupContent, isOtherAuthority } from './inspectBackup';
@@ -44,7 +45,9 @@ export async function judgeSavedPki(
   if (location === undefined) {
     return {
       level: 'unknown',
-      sentence: l10n.t('New machines require them. Name your saved copy of /etc/kubernetes/pki with --pki.'),
+      sentence: frontEnd.isTerminal
+        ? l10n.t('New machines require them. Name your saved copy of /etc/kubernetes/pki with --pki.')
+        : l10n.t('New machines require them. Choose your saved copy of /etc/kubernetes/pki with Set Saved CA.'),
     };
   }
   if (typeof location !== 'string') {

@@ -11,6 +11,7 @@ import type { RevisionRange } from '#core/snapshot/revisionRanges';
 import type { WalFileState } from '#core/snapshot/snapshotDescription';
 import type { PlainButton } from '#report/buttons';
 import { keyItems, maxNamed } from '#report/foundObjects';
+import { frontEnd } from '#report/frontEnd';
 import { quoted } from '#report/keyInput';
 import {
   experimentalText,
@@ -204,9 +205,12 @@ function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding<
     withheld,
     'bad',
     count => l10n.t('Left out because they may have been deleted: {0}', count),
-    l10n.t(
-      'Only an older source or an unreferenced page has them, and what happened to them later is unreadable. A revoked role binding can be among them. To get them back, add `--include PREFIX`.',
-    ),
+    presentItems([
+      l10n.t(
+        'Only an older source or an unreferenced page has them, and what happened to them later is unreadable. A revoked role binding can be among them.',
+      ),
+      frontEnd.isTerminal && l10n.t('To get them back, add `--include PREFIX`.'),
+    ]).join(' '),
   );
   return [
     keys.total === 0 &&
@@ -234,9 +238,12 @@ function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding<
       suspect,
       'bad',
       count => l10n.t('The values may be corrupted: {0}', count),
-      l10n.t(
-        'They have a page of zeros, differ from another copy, or are from a file that fails its own check. Check them in the result. To leave one out, add `--without KEY`.',
-      ),
+      presentItems([
+        l10n.t(
+          'They have a page of zeros, differ from another copy, or are from a file that fails its own check. Check them in the result.',
+        ),
+        frontEnd.isTerminal && l10n.t('To leave one out, add `--without KEY`.'),
+      ]).join(' '),
     ),
     about(
       outdated,

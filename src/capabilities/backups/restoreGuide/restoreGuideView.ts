@@ -5,7 +5,9 @@ import { distributionOf } from '#core/nodes/distributions';
 import { hostOfUrl } from '#core/nodes/urlParts';
 import { findDatabaseRelease, isOlderRelease } from '#core/snapshot/snapshotDescription';
 import { about } from '#report/buttons';
+import { frontEnd } from '#report/frontEnd';
 import { firstNames, keysText, nameText, numberText } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import { untriedText } from '#report/printSteps';
 import {
   againAction,
@@ -79,11 +81,7 @@ function needsSection(plan: ClusterRestoreGuide): ReportSection {
   const omitted = (cluster?.members ?? description.members).filter(member => !restored.includes(member));
   const listed = (names: readonly string[]) => firstNames(names.map(nameText), maxNamed);
   const items = [
-    restored.length > 0 &&
-      l10n.t(
-        'The machines of {0}. If one is lost for good, leave it out with --gone.',
-        listed(restored.map(labelMember)),
-      ),
+    restored.length > 0 && describeMachines(listed(restored.map(labelMember))),
     omitted.length > 0 &&
       l10n.t(
         'Not restored: {0}. Such a member can still serve the old data, so it must stay off. A learner is restored if all voting members are gone.',
@@ -92,7 +90,8 @@ function needsSection(plan: ClusterRestoreGuide): ReportSection {
     release && l10n.t('etcd {0} or newer.', release),
     !plan.keyNames &&
       l10n.t(
-        'Its encryption keys are unknown, because not all values could be read. Run etcdscope audit on the file of the first step.',
+        'Its encryption keys are unknown, because not all values could be read. Run {0} on the file of the first step.',
+        nameCommand('audit'),
       ),
     keyNames.length > 0 &&
       !storesEncryptionKeys &&
@@ -285,4 +284,11 @@ function describeLoss(
   return isSame
     ? l10n.t('Nothing: {name} is still at the revision of the snapshot.', { name })
     : l10n.t('{name} has a different history than the snapshot.', { name });
+}
+
+/** Only the command line can leave out a machine. */
+function describeMachines(members: string): string {
+  return frontEnd.isTerminal
+    ? l10n.t('The machines of {0}. If one is lost for good, leave it out with --gone.', members)
+    : l10n.t('The machines of {0}.', members);
 }

@@ -8,6 +8,7 @@ import { isAction } from '#core/repair/nextAction';
 import { labelPeer } from '#core/repair/observedCluster';
 import type { RepairPlan } from '#core/repair/repairPlan';
 import { numberTexts, shortened } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import { describeNodeStep } from '#report/nodeStepTexts';
 import type { ChangeOutcome, Lines } from '../../clusterChange';
 import { describeCause } from '../describeCause';
@@ -132,12 +133,15 @@ export function failureOutcome({ run, failure: { index, output = '', error } }: 
   const halfway = l10n.t('Members can be stopped. Run the same command again to continue, or add --undo.');
   const state = {
     preparation: untouched,
-    guards: run.isNew ? `${untouched} ${l10n.t('etcdscope diagnose shows what to do.')}` : halfway,
+    guards: run.isNew ? `${untouched} ${l10n.t('Run {0} to see what to do.', nameCommand('diagnose'))}` : halfway,
     reversible: halfway,
     final: l10n.t(
       'The repair is not finished: data was changed, and members or API servers can be stopped. Run the same command again, once any reason above is removed. To give it up, add --abandon.',
     ),
-    verification: l10n.t('All changes were made, but the cluster is not proven to work. Run etcdscope diagnose.'),
+    verification: l10n.t(
+      'All changes were made, but the cluster is not proven to work. Run {0}.',
+      nameCommand('diagnose'),
+    ),
     undo: step.kind === 'requireUnused' ? l10n.t('Nothing was undone.') : l10n.t('Finish it with --undo.'),
   }[part];
   return {

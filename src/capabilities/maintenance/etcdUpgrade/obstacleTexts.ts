@@ -4,6 +4,7 @@ import type { EtcdUpgradeReport, UpgradeObstacle } from '#core/operations/checkE
 import type { RefusedFlag } from '#core/operations/etcdFlags';
 import { counted } from '#report/foundObjects';
 import { nameText } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import { type Prose, paragraph, prose, type ReportFinding } from '#report/reportView';
 import type { Level } from '#report/verdict';
 
@@ -154,7 +155,8 @@ function alarmTexts({ alarm, members }: Extract<UpgradeObstacle, { id: 'alarm' }
     ? {
         ...facts,
         text: l10n.t(
-          'etcd accepts no writes until the alarm is disarmed. Free Space shows whether more than that is needed.',
+          'etcd accepts no writes until the alarm is disarmed. Run {0} to see whether more than that is needed.',
+          nameCommand('free-space'),
         ),
         action: { id: 'freeSpace', label: l10n.t('Free Space…') },
       }

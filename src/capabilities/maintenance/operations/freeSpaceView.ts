@@ -171,7 +171,8 @@ function fullVerdict(plan: FreeSpacePlan, estimate: string): ReportView['verdict
       detail: isAlarmOnly(plan)
         ? l10n.t('etcd refuses to create or update keys until it is disarmed. Nothing has to be freed for that.')
         : l10n.t(
-            'etcd refuses to create or update keys until it is disarmed. Disarm Alarm is enough for that. This plan also frees space.',
+            'etcd refuses to create or update keys until it is disarmed. {0} is enough for that. This plan also frees space.',
+            nameCommand('disarm'),
           ),
     };
   }

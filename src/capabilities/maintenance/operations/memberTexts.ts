@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberChange } from '#core/operations/plan';
 import type { MemberObstacle, MemberPlan } from '#core/operations/planMembers';
+import { frontEnd } from '#report/frontEnd';
 import { sharedEndpointText } from '#report/intermediaryText';
 import { firstNames, nameText } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import { ownNodesAdvice } from '#report/quorumText';
 import { memberName } from './stepTexts';
 
@@ -50,7 +52,8 @@ export function obstacleText({ reason, member }: MemberObstacle, plan: MemberPla
     noQuorum: {
       sentence: l10n.t('The members cannot be changed: the cluster has no quorum'),
       detail: l10n.t(
-        'Bring back members whose disks are intact. Only if a majority is lost for good: save a snapshot from a member that is left, open the file, and choose Restore Plan in its menu.',
+        'Bring back members whose disks are intact. Only if a majority is lost for good: save a snapshot from a member that is left, and run {0} on that file.',
+        nameCommand('snapshot restore-plan'),
       ),
     },
     memberNotAsked: {
@@ -100,12 +103,15 @@ export function obstacleText({ reason, member }: MemberObstacle, plan: MemberPla
     learnerUnstarted: {
       sentence: l10n.t('The learner {name} was added and has never started', { name }),
       detail: l10n.t(
-        'By default, etcd permits one learner at a time. Start it, or remove it first with Remove Member.',
+        'By default, etcd permits one learner at a time. Start it, or remove it first with {0}.',
+        nameCommand('member remove'),
       ),
     },
     peerUrlTaken: {
       sentence: l10n.t('The peer URL belongs to {name}', { name }),
-      detail: l10n.t('Each member needs its own. If {name} is the one to replace, choose Replace Member.', { name }),
+      detail: frontEnd.isTerminal
+        ? l10n.t('Each member needs its own. If {name} is the one to replace, remove it first.', { name })
+        : l10n.t('Each member needs its own. If {name} is the one to replace, choose Replace Member.', { name }),
     },
     learnerUrls: {
       sentence: l10n.t('The peer URLs of a learner cannot be changed safely'),

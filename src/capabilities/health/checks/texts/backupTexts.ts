@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { nameCommand } from '#report/nameCommand';
 import type { CheckTexts } from './checkText';
 
 /** Returns the texts about the backups of the cluster. */
@@ -11,7 +12,8 @@ export function backupTexts() {
       why: l10n.t('A restore loses everything that was written after the newest usable backup.'),
       advice: () => ({
         text: l10n.t(
-          'Save a snapshot now, and check the job that saves them. `etcdscope snapshot check` lists the backups.',
+          'Save a snapshot now, and check the job that saves them. Run {0} to list the backups.',
+          nameCommand('snapshot check'),
         ),
       }),
       usualRemedies: ['checkBackups', 'saveSnapshot'],

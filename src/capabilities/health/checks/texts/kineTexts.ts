@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { isProblemStatus } from '#core/health/gradeStatus';
 import { bytesText, millisecondsText } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import type { Advice, CheckTexts } from './checkText';
 
 /** Returns the texts about kine and its SQL database. */
@@ -28,7 +29,7 @@ export function kineTexts() {
       advice: (_check, { statusOf }) =>
         isProblemStatus(statusOf('compaction'))
           ? kineCompactionAdvice()
-          : { text: l10n.t('**Analyze Space**, or `etcdscope space`, shows what uses it.') },
+          : { text: l10n.t('Run {0} to see what uses the space.', nameCommand('space')) },
       usualRemedies: [],
       alerts: {},
     },

@@ -3,7 +3,9 @@ import { presentItems } from '#core/base/collections';
 import { usesPowerShell } from '#core/base/localShell';
 import type { CheckMeasures } from '#core/health/healthReport';
 import { counted, undecodableText } from '#report/foundObjects';
+import { frontEnd } from '#report/frontEnd';
 import { andMore, bytesText, firstNames, nameText, numberText, numberTexts, shortened } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import { unavailableApiAdvice, unavailableApiText } from '#report/unavailableApiText';
 import { undecryptableAdvice, undecryptableText } from '../../../values/undecryptable';
 import type { Advice, CheckItem, CheckTexts } from './checkText';
@@ -23,9 +25,7 @@ export function kubernetesTexts() {
           ? l10n.t(
               'Other objects are encrypted, so the API servers already have an EncryptionConfiguration. Run **etcd: Audit Encryption at Rest…** with that file to see the next steps. A new one without its keys would make the encrypted objects unreadable.',
             )
-          : l10n.t(
-              'Run **etcd: Audit Encryption at Rest…** to check all of them, and **etcd: All Tasks…** › **Create EncryptionConfiguration…** to create a configuration with the steps to roll it out.',
-            ),
+          : adviseOnFirstEncryption(),
       }),
       usualRemedies: [],
       alerts: {},
@@ -274,4 +274,16 @@ function countEventsCommand(): string {
     ? 'Group-Object | Sort-Object Count -Descending | Select-Object Count, Name -First 20'
     : 'sort | uniq -c | sort -rn | head -n 20';
   return `kubectl get events --all-namespaces --no-headers -o custom-columns=REASON:.reason,KIND:.involvedObject.kind | ${count}`;
+}
+
+/** Only VS Code can create an EncryptionConfiguration. */
+function adviseOnFirstEncryption(): string {
+  return frontEnd.isTerminal
+    ? l10n.t(
+        'Give every API server an EncryptionConfiguration, and then rewrite the Secrets. Run {0} to check all of them.',
+        nameCommand('audit'),
+      )
+    : l10n.t(
+        'Run **etcd: Audit Encryption at Rest…** to check all of them, and **etcd: All Tasks…** › **Create EncryptionConfiguration…** to create a configuration with the steps to roll it out.',
+      );
 }

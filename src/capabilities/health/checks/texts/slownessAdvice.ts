@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { isProblemStatus } from '#core/health/gradeStatus';
+import { nameCommand } from '#report/nameCommand';
 import type { Cluster } from './checkText';
 
 /**
@@ -23,7 +24,8 @@ export function slownessAdvice({ statusOf, hasQuorum, addresses }: Cluster, unme
   }
   return disks[0] === 'ok' && network === 'ok'
     ? l10n.t(
-        'The disks and the network are fast enough. Check whether members were restarted or lack CPU. **More** › **Load**, or `etcdscope load`, shows what clients request.',
+        'The disks and the network are fast enough. Check whether members were restarted or lack CPU. To see what clients request, use {0}.',
+        nameCommand('load'),
       )
     : unmeasured;
 }
