@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { eventually } from '../eventually';
@@ -59,8 +59,11 @@ export async function startServiceNodes(
   count: number,
   flags: Readonly<Record<string, string>> = {},
 ): Promise<ServiceNodes> {
-  const { etcd, etcdctl } = await findEtcd(etcdVersionUnderTest());
+  const { etcd: cachedEtcd, etcdctl } = await findEtcd(etcdVersionUnderTest());
   const root = await mkdtemp(join(tmpdir(), 'etcdscope-nodes-'));
+  // The path of the cache can contain a space, which would split the command of the unit.
+  const etcd = join(root, 'etcd');
+  await symlink(cachedEtcd, etcd);
   const folder = join(root, 'nodes');
   await writeFile(join(root, 'systemctl'), systemctl, { mode: 0o755 });
   const urls = (await freePorts(6)).map(port => `http://127.0.0.1:${port}`);

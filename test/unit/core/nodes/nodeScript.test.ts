@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { singleQuoted } from '#core/base/shellQuoting';
 import { assumeSetup, distributionOf } from '#core/nodes/distributions';
 import { writeScript, writeStepCommands } from '#core/nodes/nodeScript';
 import { type NodeSetup, setupPlaceholders, systems } from '#core/nodes/nodeSetup';
@@ -48,7 +49,7 @@ for (const [shell, args] of Object.entries(shells)) {
 
     /** Returns the output and the errors. Without a PATH, each program that it tries to run is an error. */
     function paste(blocks: readonly string[], path = '/nowhere'): string {
-      const input = `PS1= PS2= PATH=${path}; ${shell === 'zsh' ? 'unsetopt prompt_cr prompt_sp;' : ''} exec 2>&1\n${blocks.join('\n')}\nexec 2>&-\n`;
+      const input = `PS1= PS2= PATH=${singleQuoted(path)}; ${shell === 'zsh' ? 'unsetopt prompt_cr prompt_sp;' : ''} exec 2>&1\n${blocks.join('\n')}\nexec 2>&-\n`;
       return spawnSync('setsid', ['-w', shell, ...args], {
         input,
         encoding: 'utf8',
