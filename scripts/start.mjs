@@ -19,10 +19,13 @@ let demo;
 async function main() {
   requireNode();
   endOnDemand();
-  await step('Installing dependencies', installDependencies());
+  await step('Installing dependencies (400 MB in node_modules)', installDependencies());
   await step('Building', runToEnd(node('scripts/build.mjs', '--tests'), { cwd: root }));
   const { startDemo } = await import('../dist/tests/test/support/demo/startDemo.js');
-  demo = await startDemo(step);
+  const { describeFailure } = await import('../dist/tests/test/support/describeFailure.js');
+  demo = await startDemo({ step, say: console.log }).catch(error => {
+    throw new Error(describeFailure(error));
+  });
   const { version, endpoint, problem } = demo.cluster;
   console.log(
     problem === undefined
@@ -35,7 +38,7 @@ async function main() {
   } else {
     console.log('VS Code with etcdscope opens in a window of its own.');
   }
-  console.log('Ctrl+C stops everything.');
+  console.log('To learn your way around, follow docs/tutorial.md. Ctrl+C stops everything.');
 }
 
 /** Ends on Ctrl+C, on SIGTERM and SIGHUP, and when the process that started this one is gone. */
@@ -87,7 +90,7 @@ async function step(title, work) {
   }
 }
 
-/** Best effort: the address stands in the terminal, too. */
+/** Best effort: the address is also printed in the terminal. */
 function openInBrowser(file) {
   const [command, ...args] = browserCommand(file) ?? [];
   if (command) {

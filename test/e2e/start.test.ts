@@ -15,7 +15,7 @@ import { treeRow, treeTexts } from './support/tree';
 /** What `npm start` does once everything is built, in a process that finds no etcd. It ends with its standard input. */
 const script = `
   const { startDemo } = require(${JSON.stringify(join(__dirname, '../support/demo/startDemo.js'))});
-  startDemo((title, work) => work).then(demo => {
+  startDemo({ step: (title, work) => work, say() {} }).then(demo => {
     console.log(JSON.stringify(demo));
     process.stdin.on('end', () => demo.stop().then(() => process.exit())).resume();
   });`;

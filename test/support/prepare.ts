@@ -6,6 +6,7 @@
 
 import { findChromium } from './browser/chromium';
 import { findKubernetes } from './controlPlane/findKubernetes';
+import { describeFailure } from './describeFailure';
 import { findEtcd } from './etcd/findEtcd';
 import { buildKine } from './etcd/startKine';
 import { buildNodes } from './nodes/startNodes';
@@ -39,7 +40,7 @@ const name = process.argv[2] ?? '';
   console.error(error);
   process.exitCode = 1;
   if (name !== required && name in preparations && !process.env.CI) {
-    writeSuiteReport({ passed: 0, failures: [], skipped: [], unavailable: error.message });
+    writeSuiteReport({ passed: 0, failures: [], skipped: [], unavailable: describeFailure(error) });
     process.exitCode = unavailableExitCode;
   }
 });

@@ -1,9 +1,11 @@
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { run } from '../processes';
+import { eventually } from '../eventually';
 import { repositoryRoot } from '../repositoryRoot';
 import { calmLaunchArguments } from '../vscode/calmLaunchArguments';
 import { calmSettings } from '../vscode/calmSettings';
+import { findCodeCommand, runCodeCommand } from '../vscode/installedVscode';
 import { linkExtension } from '../vscode/linkedExtension';
 import { startVscodeServer } from '../vscode/vscodeServer';
 
@@ -29,39 +31,76 @@ export interface DemoWindow {
   stop(): Promise<void>;
 }
 
-/**
- * Whether the desktop's `code` may be tried: a terminal inside a remote VS Code has a `code` that only talks to that
- * window, and without a display no window opens.
- */
-export function hasDesktop(): boolean {
-  const display = process.platform !== 'linux' || process.env.DISPLAY || process.env.WAYLAND_DISPLAY;
-  return Boolean(display) && !process.env.VSCODE_IPC_HOOK_CLI;
-}
+/** On a busy machine, the first start of VS Code can take this long. */
+const maxWindowMilliseconds = 60_000;
 
-/** Opens the desktop VS Code of `code` on PATH, apart from the user's own. Throws where there is none or it refuses. */
+/**
+ * Opens the installed desktop VS Code, with a profile that is separate from the user's own.
+ * @throws {Error} whose message says why that is not possible, as a sentence for the user.
+ */
 export async function openDesktop(place: DemoPlace): Promise<DemoWindow> {
-  const user = join(place.directory, 'desktop');
-  await mkdir(join(user, 'User'), { recursive: true });
-  await writeFile(join(user, 'User/settings.json'), JSON.stringify({ ...calmSettings, ...place.settings }, null, 2));
-  await run('code', [
+  const command = await findUsableCommand();
+  const profile = join(place.directory, 'desktop');
+  await mkdir(join(profile, 'User'), { recursive: true });
+  const settings = JSON.stringify({ ...calmSettings, ...place.settings }, null, 2);
+  await writeFile(join(profile, 'User/settings.json'), settings);
+  await runOrExplain(command, [
     '--new-window',
     `--extensionDevelopmentPath=${repositoryRoot}`,
-    `--user-data-dir=${user}`,
+    `--user-data-dir=${profile}`,
     `--extensions-dir=${place.extensionsDirectory}`,
     ...calmLaunchArguments,
     place.folder,
   ]);
-  return { stop: () => stopDesktop(user) };
+  // The command succeeds even if VS Code then fails to start. A running VS Code writes its process ID to this file.
+  const lock = join(profile, 'code.lock');
+  await eventually('a window', () => existsSync(lock), maxWindowMilliseconds).catch(() => {
+    throw new Error(`${command} reported no error, but opened no window.`);
+  });
+  return { stop: async () => endProcess(Number(await readFile(lock, 'utf8').catch(() => ''))) };
 }
 
-/** `code` returns once the window opens; VS Code leaves the id of its process with the user's data. */
-async function stopDesktop(user: string): Promise<void> {
-  const pid = Number(await readFile(join(user, 'code.lock'), 'utf8').catch(() => ''));
-  if (pid > 0) {
+/** @throws {Error} if there is no VS Code that can open a window with the extension. */
+async function findUsableCommand(): Promise<string> {
+  const { DISPLAY, WAYLAND_DISPLAY, VSCODE_IPC_HOOK_CLI, WSL_DISTRO_NAME } = process.env;
+  if (VSCODE_IPC_HOOK_CLI) {
+    throw new Error('This terminal belongs to a remote VS Code, which cannot open a window with a separate profile.');
+  }
+  if (process.platform === 'linux' && !DISPLAY && !WAYLAND_DISPLAY) {
+    throw new Error('This terminal has no display, so a desktop VS Code cannot open a window.');
+  }
+  const command = findCodeCommand();
+  if (!command) {
+    throw new Error(
+      WSL_DISTRO_NAME
+        ? 'The VS Code of Windows cannot open a separate profile from WSL. To use it, run npm start in Windows.'
+        : 'VS Code was not found on the PATH or in its usual folders. To use yours, put its command code on the PATH.',
+    );
+  }
+  const { engines } = JSON.parse(await readFile(join(repositoryRoot, 'package.json'), 'utf8'));
+  const required = String(engines.vscode).replace('^', '');
+  const [version] = /^\d+\.\d+\.\d+/m.exec(await runOrExplain(command, ['--version'])) ?? [];
+  if (version && version.localeCompare(required, 'en', { numeric: true }) < 0) {
+    throw new Error(`${command} is version ${version}, and etcdscope requires VS Code ${required} or newer.`);
+  }
+  return command;
+}
+
+async function runOrExplain(command: string, args: readonly string[]): Promise<string> {
+  try {
+    return await runCodeCommand(command, args);
+  } catch (error) {
+    const { stderr, message } = error as Error & { readonly stderr?: string };
+    throw new Error(`${command} has failed: ${stderr?.trim() || message.trim()}`);
+  }
+}
+
+function endProcess(id: number): void {
+  if (id > 0) {
     try {
-      process.kill(pid);
+      process.kill(id);
     } catch {
-      // The user has closed it.
+      // The user has closed the window.
     }
   }
 }

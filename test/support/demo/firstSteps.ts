@@ -16,6 +16,8 @@ From the command palette (F1):
 - **etcd: New Key…**, type \`hello\`, write something and save.
 
 Without any cluster, **etcd: Open Snapshot File…** opens a backup the same way.
+
+For a guided tour, open \`docs/tutorial.md\` in your checkout.
 `;
 
 export const firstStepsWithSnapshot = `# A Kubernetes cluster without Kubernetes

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { cp, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cachedDirectory } from '../cache';
@@ -15,6 +16,10 @@ async function builtEtcd(series: EtcdVersion): Promise<string> {
 
 function sourceOf(series: EtcdVersion): string {
   return join(repositoryRoot, 'test/support/servers', `etcd-${series}`);
+}
+
+export function hasGoModule(series: EtcdVersion): boolean {
+  return existsSync(sourceOf(series));
 }
 
 /**

@@ -1,12 +1,12 @@
 /** Finds a real etcd of a version, or fetches one into the cache. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
+import { describeFailure } from '../describeFailure';
 import { importScript } from '../repositoryRoot';
-import { buildEtcd } from './buildEtcd';
-import { fetchRelease } from './releaseArchive';
+import { buildEtcd, hasGoModule } from './buildEtcd';
+import { fetchRelease, hasRelease } from './releaseArchive';
 
 const versions = ['3.4', '3.5', '3.6', '3.7'] as const;
 export type EtcdVersion = (typeof versions)[number];
@@ -67,16 +67,7 @@ async function search(version: EtcdVersion): Promise<EtcdBinaries> {
     return inFolder(given);
   }
   const failures: string[] = [];
-  const attempts: [string, () => Promise<EtcdBinaries>][] = [
-    ...debianSuites[version].map((suite): [string, () => Promise<EtcdBinaries>] => [
-      `Debian ${suite}`,
-      () => fromDebian(suite),
-    ]),
-    ['PATH', () => fromPath()],
-    ['release archive', async () => inFolder(await fetchRelease(version))],
-    ['Go', async () => inFolder(await buildEtcd(version))],
-  ];
-  for (const [source, attempt] of attempts) {
+  for (const [source, attempt] of listSources(version)) {
     try {
       const binaries = await attempt();
       if (binaries.version.startsWith(`${version}.`)) {
@@ -84,10 +75,30 @@ async function search(version: EtcdVersion): Promise<EtcdBinaries> {
       }
       failures.push(`${source}: has ${binaries.version}`);
     } catch (error) {
-      failures.push(`${source}: ${error instanceof Error ? error.message : String(error)}`);
+      failures.push(`${source}: ${describeFailure(error)}`);
     }
   }
-  throw new Error(`No etcd ${version} found; set ETCD_BIN to the folder of one.\n  ${failures.join('\n  ')}`);
+  throw new Error(
+    `No etcd ${version} was found. Install it, or set ETCD_BIN to its folder. These sources were tried:\n  ${failures.join('\n  ')}`,
+  );
+}
+
+/** Returns the sources that can have a version on this machine, by their names, in the order in which to try them. */
+function listSources(version: EtcdVersion): ReadonlyMap<string, () => Promise<EtcdBinaries>> {
+  const sources = new Map<string, () => Promise<EtcdBinaries>>();
+  if (process.platform === 'linux' && existsSync('/etc/debian_version')) {
+    for (const suite of debianSuites[version]) {
+      sources.set(`Debian ${suite}`, () => fromDebian(suite));
+    }
+  }
+  sources.set('PATH', findEtcdOnPath);
+  if (hasRelease(version)) {
+    sources.set("etcd's release archive", async () => inFolder(await fetchRelease(version)));
+  }
+  if (hasGoModule(version)) {
+    sources.set('a build with Go', async () => inFolder(await buildEtcd(version)));
+  }
+  return sources;
 }
 
 async function inFolder(folder: string): Promise<EtcdBinaries> {
@@ -113,9 +124,6 @@ interface DebianModule {
 }
 
 async function fromDebian(suite: string): Promise<EtcdBinaries> {
-  if (process.platform !== 'linux' || !(await readFile('/etc/debian_version', 'utf8').catch(() => ''))) {
-    throw new Error('this is no Debian');
-  }
   const debian = await importScript<DebianModule>('debian.mjs');
   const packages = await debian.fetchDebianPackages({ suite, packages: ['etcd-server', 'etcd-client'] });
   const binary = (name: string, file: string) => join(packages.get(name)?.folder ?? '', 'usr/bin', file);
@@ -130,12 +138,13 @@ async function fromDebian(suite: string): Promise<EtcdBinaries> {
   };
 }
 
-async function fromPath(): Promise<EtcdBinaries> {
+/** @throws {Error} if no folder of the PATH has both etcd and etcdctl, or if that etcd does not run. */
+export async function findEtcdOnPath(): Promise<EtcdBinaries> {
   const folder = (process.env.PATH ?? '')
     .split(delimiter)
     .find(candidate => ['etcd', 'etcdctl'].every(name => existsSync(programIn(candidate, name))));
   if (folder === undefined) {
-    throw new Error('no etcd and etcdctl there');
+    throw new Error('no folder has both etcd and etcdctl');
   }
   return inFolder(folder);
 }

@@ -1,7 +1,7 @@
 /** etcd's own release archives, for machines that do not run Debian. */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { rm, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { cachedDirectory } from '../cache';
@@ -34,13 +34,19 @@ const releases: Readonly<Record<EtcdVersion, Readonly<Record<string, Release>>>>
   },
 };
 
+const system = process.platform === 'win32' ? 'windows' : process.platform;
+const platform = `${system}-${process.arch === 'x64' ? 'amd64' : process.arch}`;
+
+/** Returns true if the digest of an archive for this machine is known. */
+export function hasRelease(series: EtcdVersion): boolean {
+  return platform in releases[series];
+}
+
 /**
  * The folder with the unpacked binaries, from the cache or downloaded.
  * @throws {Error} when no digest is known for this platform, the download fails, or its digest is a different one.
  */
 export async function fetchRelease(series: EtcdVersion): Promise<string> {
-  const system = process.platform === 'win32' ? 'windows' : process.platform;
-  const platform = `${system}-${process.arch === 'x64' ? 'amd64' : process.arch}`;
   const release = releases[series][platform];
   if (!release) {
     throw new Error(`no digest known for ${platform}`);
@@ -49,19 +55,32 @@ export async function fetchRelease(series: EtcdVersion): Promise<string> {
   const archiveName = `${name}.${system === 'linux' ? 'tar.gz' : 'zip'}`;
   return cachedDirectory(join('releases', name), async folder => {
     const address = `https://github.com/etcd-io/etcd/releases/download/v${release.version}/${archiveName}`;
-    const response = await fetch(address, { signal: AbortSignal.timeout(maxTimeForADownload) });
-    if (!response.ok) {
-      throw new Error(`${address} answers ${response.status}`);
-    }
-    const archive = new Uint8Array(await response.arrayBuffer());
-    const digest = createHash('sha256').update(archive).digest('hex');
+    const file = join(folder, archiveName);
+    await download(address, file).catch(error => {
+      throw new Error(`${address} could not be downloaded.`, { cause: error });
+    });
+    const digest = createHash('sha256')
+      .update(await readFile(file))
+      .digest('hex');
     if (digest !== release.sha256) {
       throw new Error(`${address} has SHA-256 ${digest}, expected ${release.sha256}`);
     }
-    const file = join(folder, archiveName);
-    await writeFile(file, archive);
     // The tar of macOS and Windows unpacks both.
     await run('tar', ['-xf', archiveName, '--strip-components=1'], { cwd: folder });
     await rm(file);
   });
+}
+
+/** Node's `fetch` ignores `HTTPS_PROXY`, so curl is used behind a proxy. macOS and Windows come with it. */
+async function download(address: string, file: string): Promise<void> {
+  if (process.env.HTTPS_PROXY || process.env.https_proxy) {
+    const args = ['--fail', '--location', '--silent', '--show-error', '--output', file, address];
+    await run('curl', args, { timeout: maxTimeForADownload });
+    return;
+  }
+  const response = await fetch(address, { signal: AbortSignal.timeout(maxTimeForADownload) });
+  if (!response.ok) {
+    throw new Error(`The server answered with status ${response.status}.`);
+  }
+  await writeFile(file, new Uint8Array(await response.arrayBuffer()));
 }

@@ -24,6 +24,8 @@ export interface EtcdUser {
 export interface StartEtcdOptions {
   /** The version under test by default. */
   readonly version?: EtcdVersion;
+  /** Takes the place of `version`. */
+  readonly binaries?: EtcdBinaries;
   /** `mutual` also demands a certificate of the client. */
   readonly tls?: 'server' | 'mutual';
   /** Of the members, in their order; `member1` and so on by default. */
@@ -75,7 +77,7 @@ const attemptsAtFreePorts = 3;
  * @throws {Error} with the end of the server's log when one does not.
  */
 export async function startEtcd(options: StartEtcdOptions = {}): Promise<RunningEtcd> {
-  const binaries = await findEtcd(options.version ?? etcdVersionUnderTest());
+  const binaries = options.binaries ?? (await findEtcd(options.version ?? etcdVersionUnderTest()));
   for (let attempt = 1; ; attempt++) {
     try {
       return await startCluster(binaries, options);
@@ -331,11 +333,12 @@ export async function restoreSnapshot(
   database: string,
   {
     version = etcdVersionUnderTest(),
+    binaries,
     into,
     flags = [],
-  }: { version?: EtcdVersion; into?: string; flags?: readonly string[] } = {},
+  }: { version?: EtcdVersion; binaries?: EtcdBinaries | undefined; into?: string; flags?: readonly string[] } = {},
 ): Promise<string> {
-  const binaries = await findEtcd(version);
+  const { etcdutl, etcdctl } = binaries ?? (await findEtcd(version));
   const parent = into ?? (await mkdtemp(join(tmpdir(), 'etcdscope-data-')));
   await mkdir(parent, { recursive: true });
   const dataDirectory = join(parent, 'data');
@@ -343,6 +346,6 @@ export async function restoreSnapshot(
   // The name that startEtcd gives. Its peer port is another one each time, which a single member does not mind.
   args.push('--name=member1', '--initial-cluster=member1=http://127.0.0.1:2380');
   args.push('--initial-advertise-peer-urls=http://127.0.0.1:2380', ...flags);
-  await run(binaries.etcdutl ?? binaries.etcdctl, args, { env: { ...process.env, ETCDCTL_API: '3' } });
+  await run(etcdutl ?? etcdctl, args, { env: { ...process.env, ETCDCTL_API: '3' } });
   return dataDirectory;
 }

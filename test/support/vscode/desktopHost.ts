@@ -1,14 +1,12 @@
-import { exec, execFile } from 'node:child_process';
-import { existsSync, realpathSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { join } from 'node:path';
 import { downloadAndUnzipVSCode, resolveCliPathFromVSCodeExecutablePath, runTests } from '@vscode/test-electron';
 import { cacheDirectory } from '../cache';
 import { UnavailableError } from '../unavailableError';
 import { calmLaunchArguments } from './calmLaunchArguments';
 import type { HostRun } from './hostRun';
+import { findCodeCommand, findProgramBehind, runCodeCommand } from './installedVscode';
 
 /** True if the host suites run in the desktop VS Code instead of the server and Chromium. */
 export const usesDesktop = process.env.ETCDSCOPE_HOST === 'desktop';
@@ -38,47 +36,19 @@ export async function runInDesktop(run: HostRun): Promise<number> {
 
 /** Runs the `code` command of the desktop VS Code. */
 export async function runDesktopCommand(args: readonly string[]): Promise<void> {
-  const command = resolveCliPathFromVSCodeExecutablePath(await findDesktop());
-  if (process.platform === 'win32') {
-    // It is a batch file, which only a shell can start.
-    await promisify(exec)([command, ...args].map(word => `"${word}"`).join(' '));
-  } else {
-    await promisify(execFile)(command, args);
-  }
+  await runCodeCommand(resolveCliPathFromVSCodeExecutablePath(await findDesktop()), args);
 }
 
 /**
- * Returns the program of the desktop VS Code: the one on PATH, else a download.
+ * Returns the program of the desktop VS Code: the installed one, or else a download.
  * @throws UnavailableError.
  */
 export async function findDesktop(): Promise<string> {
+  const command = findCodeCommand();
+  const installed = command && findProgramBehind(command);
   try {
-    return (
-      findDesktopExecutable() ?? (await downloadAndUnzipVSCode({ cachePath: join(cacheDirectory(), 'vscode-desktop') }))
-    );
+    return installed || (await downloadAndUnzipVSCode({ cachePath: join(cacheDirectory(), 'vscode-desktop') }));
   } catch (error) {
     throw new UnavailableError('the desktop VS Code is not installed and cannot be downloaded here', { cause: error });
   }
-}
-
-/**
- * The program behind the `code` command, which itself returns at once. The command lies in `bin` beside the program on
- * Linux and Windows, and deep in the application's resources on macOS.
- */
-function findDesktopExecutable(): string | undefined {
-  for (const folder of (process.env.PATH ?? '').split(delimiter)) {
-    const command = join(folder, process.platform === 'win32' ? 'code.cmd' : 'code');
-    if (!existsSync(command)) {
-      continue;
-    }
-    const home = dirname(dirname(realpathSync(command)));
-    const candidates = [
-      join(home, 'code'),
-      join(home, 'Code.exe'),
-      join(home, '../../MacOS/Electron'),
-      join(home, '../../MacOS/Code'),
-    ];
-    return candidates.find(existsSync);
-  }
-  return undefined;
 }

@@ -1,6 +1,7 @@
+import { existsSync } from 'node:fs';
 import { access, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
-import { cachedDirectory } from '../cache';
+import { cacheDirectory, cachedDirectory } from '../cache';
 import { run } from '../processes';
 import { UnavailableError } from '../unavailableError';
 
@@ -47,14 +48,21 @@ function releaseUnderTest(): keyof typeof releases {
  */
 export async function installVscodeServer(which = releaseUnderTest()): Promise<VscodeInstallation> {
   const release = releases[which];
-  const name = `vscode-server-${release.codeServer}-node-${release.node}`;
   let root: string;
   try {
-    root = await cachedDirectory(name, folder => install(release, folder));
+    root = await cachedDirectory(nameInCache(release), folder => install(release, folder));
   } catch (error) {
-    throw new UnavailableError('the VS Code server could not be installed from npm', { cause: error });
+    throw new UnavailableError('The VS Code server could not be installed from npm.', { cause: error });
   }
   return installationIn(root);
+}
+
+export function isVscodeServerInstalled(): boolean {
+  return existsSync(join(cacheDirectory(), nameInCache(releases[releaseUnderTest()])));
+}
+
+function nameInCache({ codeServer, node }: Release): string {
+  return `vscode-server-${codeServer}-node-${node}`;
 }
 
 function installationIn(root: string): VscodeInstallation {
