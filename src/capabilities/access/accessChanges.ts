@@ -482,7 +482,7 @@ export const enableCapability = accessChange(
           ? l10n.t('The user root is replaced. You are asked for its new password, so that you can certainly sign in.')
           : l10n.t('The user root is added. You are asked for its password.'),
         self === undefined || (self !== root && !users.get(self)?.includes(root))
-          ? l10n.t('This connection has no user with the role root. Afterwards, edit it to sign in as root.')
+          ? l10n.t('This connection has no user with the role root. Afterwards, sign in as root.')
           : undefined,
       ],
       passwordOf: root,
