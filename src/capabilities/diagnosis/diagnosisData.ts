@@ -10,7 +10,7 @@ import { nodeData } from './nodeSection';
 import { remarkTexts, symptomTexts } from './otherTexts';
 import { findOfferFor, findRepairOffers } from './repairOffer';
 
-/** Returns a diagnosis as data. docs/diagnosis.md describes it. */
+/** Returns a diagnosis as data. docs/reference/diagnosis.md describes it. */
 export function diagnosisData(diagnosis: Diagnosis): object {
   const { cluster, causes, symptoms, remarks, unread } = diagnosis;
   const repair = findRepairOffers(diagnosis);

@@ -4,7 +4,7 @@ import { keyText } from '#core/keyspace/keyText';
 /** Bytes. A key can have more than a megabyte, and a file that lists thousands of them would not fit into a string. */
 const maxKeyLength = 16 * 1024;
 
-/** Returns data from a cluster as JSON, in the convention that docs/command-line.md describes. */
+/** Returns data from a cluster as JSON, in the convention that docs/reference/command-line.md describes. */
 export function jsonText(data: unknown): string {
   return `${inert(JSON.stringify(data, plainValue, 2))}\n`;
 }

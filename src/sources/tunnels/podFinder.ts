@@ -94,7 +94,7 @@ function hostOf(pod: JsonValue | undefined): string {
   return address.includes(':') ? `[${address}]` : address;
 }
 
-/** Recognizes a system by the names in its charts and operators, which docs/tunnels.md lists. */
+/** Recognizes a system by the names in its charts and operators, which docs/reference/tunnels.md lists. */
 async function recognize(
   pod: JsonValue | undefined,
   name: string,

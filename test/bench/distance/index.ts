@@ -1,6 +1,6 @@
 /**
  * Prints what the main tasks take over a link with a round trip of 80 ms, and what they cost the cluster. See
- * docs/performance.md.
+ * docs/reference/performance.md.
  *
  *   npm run bench -- distance [everyday] [small] [large] [history] [window] [--beside FOLDER]
  */

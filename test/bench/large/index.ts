@@ -1,5 +1,5 @@
 /**
- * The command line on 200,000 real objects and on their snapshot, beside etcdctl and etcdutl. See docs/performance.md.
+ * The command line on 200,000 real objects and on their snapshot, beside etcdctl and etcdutl. See docs/reference/performance.md.
  *
  *   npm run bench -- large [--objects N] [--rounds N] [--only PATTERN] [--more] [--yaml] [--window] [--beside FOLDER]
  *

@@ -58,7 +58,7 @@ describe('a question whose scope grows @newEtcd', function () {
     const direct = await ask({ focus, readsAllNamespaces: true });
     assert.equal(grown.timeline.readNamespaces, 'all');
     assert.deepEqual(grown.timeline, direct.timeline);
-    // As docs/performance.md says, an older server is asked for the whole history each time.
+    // As docs/reference/performance.md says, an older server is asked for the whole history each time.
     if (!hasReliableProgress((await store.status()).version)) {
       return;
     }

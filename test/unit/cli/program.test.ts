@@ -33,7 +33,7 @@ describe('the front ends of the capabilities', () => {
   });
 
   it('are all in the documentation', () => {
-    const page = read('docs/command-line.md');
+    const page = read('docs/reference/command-line.md');
     assert.deepEqual(
       capabilityNames.filter(name => !page.includes(`\`${name}`)),
       [],

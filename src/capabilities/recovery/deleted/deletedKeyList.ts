@@ -1,4 +1,4 @@
-/** The deleted keys as data for scripts. docs/recovery.md describes the fields. */
+/** The deleted keys as data for scripts. docs/reference/recovery.md describes the fields. */
 
 import { throwUnless } from '#core/base/errors';
 import type { CallOptions } from '#core/base/keyValue';
