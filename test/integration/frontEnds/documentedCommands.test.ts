@@ -11,9 +11,11 @@ import { examples } from '#cli/help';
 import { bytesFromText } from '#core/base/bytes';
 import { keyText } from '#core/keyspace/keyText';
 import { runCommandLine } from '#test/support/commandLine';
+import { writeApplicationKeys } from '#test/support/demo/applicationKeys';
 import { grantLease } from '#test/support/etcd/grantLease';
 import { withEtcd } from '#test/support/etcd/withEtcd';
 import { type StoredKey, storedKeys } from '#test/support/kubernetesA';
+import { run } from '#test/support/processes';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { troubleSample } from '#test/support/troubleCases';
@@ -51,8 +53,10 @@ function commandsOf(page: string): readonly string[] {
 }
 
 describe('the commands in the documentation', () => {
-  const pages = ['README.md', ...readdirSync(join(repositoryRoot, 'docs')).map(name => `docs/${name}`)].filter(name =>
-    name.endsWith('.md'),
+  const inDocs = readdirSync(join(repositoryRoot, 'docs'), { recursive: true, encoding: 'utf8' });
+  // The generated pages and the design texts quote commands, but tell nobody to run them.
+  const pages = ['README.md', ...inDocs.map(name => join('docs', name))].filter(
+    name => name.endsWith('.md') && !/design|(commands|causes|health-checks)\.md/.test(name),
   );
   const commands = pages.flatMap(page => commandsOf(page).map(line => ({ page, line })));
 
@@ -74,7 +78,7 @@ describe('the commands in the documentation', () => {
       for (const { key, value } of storedKeys().toSorted((a, b) => Number(isDeleted(b)) - Number(isDeleted(a)))) {
         await store.put(key, value);
       }
-      for (const name of ['backup', 'yesterday', 'last-backup', 'last-night', 'monday', 'tuesday']) {
+      for (const name of ['backup', 'yesterday', 'last-backup', 'last-night', 'now', 'monday', 'tuesday']) {
         await etcd.etcdctl(['snapshot', 'save', at(`${name}.db`)]);
       }
       await Promise.all(
@@ -85,6 +89,7 @@ describe('the commands in the documentation', () => {
       for (const name of ['member', 'etcd-copy', 'logs']) {
         await cp(etcd.members[0]?.dataDirectory ?? '', at(name), { recursive: true });
       }
+      await run('tar', ['-czf', at('member.tgz'), '-C', at('member'), 'member']);
       for (const line of [
         'user add alice:word',
         'role add reader',
@@ -95,6 +100,8 @@ describe('the commands in the documentation', () => {
       }
       await grantLease(etcd.endpoints, BigInt(`0x${placeholders.ID}`));
       await store.put(bytesFromText('/svc/a'), bytesFromText('up'));
+      await store.put(bytesFromText('/app/mode'), bytesFromText('idle'));
+      await writeApplicationKeys(store);
       await cp(troubleSample, at('support-bundle.tar.gz'));
       const connections = ['prod', 'production', 'staging'].map(name => ({ name, endpoints: etcd.endpoints }));
       await writeFile(at('settings.json'), JSON.stringify({ 'etcdscope.connections': connections }));
@@ -103,7 +110,10 @@ describe('the commands in the documentation', () => {
           line.matchAll(/'([^']*)'|\S+/g),
           ([word, quoted]) => quoted ?? placeholders[word] ?? word,
         ).slice(1);
-        const isChange = /^etcdscope (put|import|delete|restore|access|snapshot save|lease (grant|re\w+)) /.test(line);
+        const isChange =
+          /^etcdscope (put|import|delete|restore|access|free-space|defragment|sample|snapshot save|lease (grant|re\w+))( |$)/.test(
+            line,
+          );
         const timeLimit = words[0] === 'watch' || words[0] === 'load' ? ['--seconds=1'] : [];
         const added = isChange ? ['--dry-run'] : timeLimit;
         const { code, stdout, stderr } = await runCommandLine(
