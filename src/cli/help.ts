@@ -1,5 +1,6 @@
 /** The help of the program. A test runs all examples, in this order. */
 import type { Command, Help } from 'commander';
+import { type Guide, guideUrl } from '#report/guides';
 
 /** kubectl runs the file `kubectl-etcdscope` for `kubectl etcdscope`. */
 export const isKubectlPlugin = /(^|[\\/])kubectl-etcdscope(\.exe)?$/.test(process.argv0);
@@ -108,6 +109,42 @@ export const examples: ReadonlyMap<string, readonly string[]> = new Map(
     .map(([name, list]) => [name, list.map(words => `${programName} ${name} ${words}`.trim())]),
 );
 
+/** The names of the commands, by the title of their group. */
+export const commandGroups: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries(groups).map(([title, group]) => [title, Object.keys(group)]),
+);
+
+/** The commands of each guide. The first word of a command stands for all commands that begin with it. */
+const commandsByGuide: { readonly [Name in Guide]?: readonly string[] } = {
+  agents: ['mcp'],
+  backUp: ['snapshot'],
+  changeKeys: ['put', 'delete'],
+  checkHealth: ['health', 'members', 'load'],
+  connect: ['connections'],
+  emergency: ['diagnose'],
+  encryptSecrets: ['audit'],
+  exportAndImport: ['export', 'import', 'manifests'],
+  findWhatChanged: ['why', 'history', 'blame', 'changes', 'diff'],
+  freeSpace: ['space', 'free-space', 'compact', 'defragment', 'disarm'],
+  leases: ['lease', 'locks'],
+  manageUsers: ['access'],
+  prepareUpgrade: ['upgrade-check'],
+  rebuild: ['snapshot rebuild'],
+  replaceMember: ['member', 'move-leader'],
+  restoreBackup: ['repair', 'snapshot restore-plan'],
+  restoreDeleted: ['deleted', 'wal', 'restore'],
+  search: ['search'],
+  stuckNamespace: ['leftovers'],
+  tutorial: ['sample'],
+  withoutKubernetes: ['list', 'watch'],
+};
+
+export function guideOfCommand(name: string): Guide {
+  const guides = Object.keys(commandsByGuide) as Guide[];
+  const find = (words: string | undefined) => guides.find(guide => commandsByGuide[guide]?.includes(words ?? ''));
+  return find(name) ?? find(name.split(' ')[0]) ?? 'commandLine';
+}
+
 const sources = `Sources: --endpoints URLS (with --cacert, --cert, --key), --ssh HOST,
   --kube-context NAME, --connection NAME, --snapshot FILE or --wal FOLDER.
 For these and the other options of all commands, run: ${programName} options`;
@@ -120,13 +157,14 @@ export function examplesHelp(command: Command): string {
   const name = parent?.parent ? `${parent.name()} ${command.name()}` : command.name();
   const ofGroup = [...examples].flatMap(([each, [first = '']]) => (each.startsWith(`${name} `) ? [first] : []));
   const lines = examples.get(name) ?? (ofGroup.length > 0 ? ofGroup : [`${programName} ${name}`]);
-  return `\nExamples:\n  ${lines.join('\n  ')}\n${withoutSource.includes(name) ? '' : `\n${sources}\n`}`;
+  const sourcesText = withoutSource.includes(name) ? '' : `\n${sources}\n`;
+  return `\nExamples:\n  ${lines.join('\n  ')}\n${sourcesText}\nGuide: ${guideUrl(guideOfCommand(name))}\n`;
 }
 
 /** Returns the help of the program, which fits 24 lines of 80 columns. */
 export function programHelp(): string {
-  const rows = Object.entries(groups).map(([title, group]) => {
-    const names = new Set(Object.keys(group).map(name => name.split(' ')[0]));
+  const rows = [...commandGroups].map(([title, commands]) => {
+    const names = new Set(commands.map(name => name.split(' ')[0]));
     return `  ${title.padEnd(15)}${[...names].join(', ')}`;
   });
   return `Reads, checks and repairs etcd, also from a snapshot or a write-ahead log.
@@ -141,6 +179,7 @@ ${[examples.get('get')?.[1], examples.get('get')?.[0], examples.get('diagnose')?
 
 ${sources}
 etcdctl's commands work too. For what differs, run: ${programName} differences
+Guides: ${guideUrl('index')}
 `;
 }
 

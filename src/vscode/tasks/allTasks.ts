@@ -1,14 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { guideUrl } from '#report/guides';
 import { contextValues } from '../shared/commandRegistry';
 import { connectionOfRow } from '../shared/dialogs/chooseConnection';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 import { findAndOpen } from '../shared/keyPicker/findAndOpen';
 import type { Services } from '../shared/services';
+import { listGuides } from './guideList';
 import { type DeclaredCommand, offeredTasks } from './taskList';
 
 interface TaskItem extends vscode.QuickPickItem {
   readonly command: string;
+  readonly commandArguments?: readonly unknown[];
 }
 
 /**
@@ -20,10 +23,11 @@ export async function showAllTasks(
   declared: readonly DeclaredCommand[],
   target: unknown,
 ): Promise<void> {
-  const items = offeredTasks(declared, contextValue).flatMap(({ label, tasks }): TaskItem[] => [
+  const commands = offeredTasks(declared, contextValue).flatMap(({ label, tasks }): TaskItem[] => [
     { label, kind: vscode.QuickPickItemKind.Separator, command: '' },
     ...tasks.map(({ title, words, command }) => ({ label: title, description: words, command })),
   ]);
+  const items = [...commands, ...listGuideItems()];
   const title = l10n.t('All Tasks');
   const placeHolder = l10n.t('What do you want to do? For example: backup, undelete, who changed, disk full');
   const connection = connectionOfRow(services.connections, target);
@@ -37,8 +41,20 @@ export async function showAllTasks(
   }
   const picked = await showQuickPick(items, { title, placeHolder, matchOnDescription: true });
   if (picked) {
-    await vscode.commands.executeCommand(picked.command);
+    await vscode.commands.executeCommand(picked.command, ...(picked.commandArguments ?? []));
   }
+}
+
+function listGuideItems(): readonly TaskItem[] {
+  return [
+    { label: l10n.t('Documentation'), kind: vscode.QuickPickItemKind.Separator, command: '' },
+    ...listGuides().map(({ guide, title }) => ({
+      label: title,
+      description: l10n.t('help, opens in the browser'),
+      command: 'vscode.open',
+      commandArguments: [vscode.Uri.parse(guideUrl(guide))],
+    })),
+  ];
 }
 
 /** Returns the tasks that have all words of a text, or a long word of a sentence such as "who deleted my configmap". */

@@ -225,14 +225,14 @@ class KeyPicker {
     return [exact, matches].find(({ length }) => length === 1)?.[0];
   }
 
-  private accept({ key, directory, isTyped, command }: Partial<PickerItem> = {}): void {
+  private accept({ key, directory, isTyped, command, commandArguments = [] }: Partial<PickerItem> = {}): void {
     const { pick } = this;
     if (directory) {
       pick.value = keyText(directory);
       this.searchSoon(pick.value);
     } else if (command) {
       pick.hide();
-      void vscode.commands.executeCommand(command);
+      void vscode.commands.executeCommand(command, ...commandArguments);
     } else if (key || (isTyped && prefixProblem(pick.value) === undefined)) {
       this.chosen = key ?? pick.value;
       pick.hide();

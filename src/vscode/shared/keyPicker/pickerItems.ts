@@ -22,6 +22,7 @@ export interface PickerItem extends vscode.QuickPickItem {
   readonly isTyped?: boolean;
   /** A task to run, instead of a key. */
   readonly command?: string;
+  readonly commandArguments?: readonly unknown[];
 }
 
 /** Maximum number of keys and directories that complete a text. To see others, users type more. */
