@@ -1,0 +1,275 @@
+/**
+ * An example of each cause that Diagnose knows, for `docs/reference/causes.md`. The messages are the words that people
+ * search for. Their sources are those of the patterns that recognize them, and the recorded cases.
+ */
+import type { CauseId } from '#core/diagnosis/finding';
+import type { ProgramMessageId } from '#core/diagnosis/programMessages';
+import type { StartRefusal } from '#core/diagnosis/startRefusals';
+
+export const causeGroups = {
+  start: 'A member does not start',
+  data: 'The data of a member is corrupted, missing or different',
+  members: 'A member cannot join, or there is no quorum',
+  network: 'Certificates and the network',
+  space: 'Writes are refused',
+  speed: 'etcd is slow',
+  stopped: 'Something stops etcd',
+} as const;
+
+export interface CauseExample {
+  readonly group: keyof typeof causeGroups;
+  /** Absent if only the files of a node or the answers of the members show the cause. */
+  readonly messages?: readonly string[];
+  /** What the text of the cause names, such as a flag or an address. */
+  readonly subject?: string;
+  /** True if the explanation consists of facts that only a real node has. */
+  readonly omitsMeaning?: true;
+  /** Replaces a title that names such facts. */
+  readonly title?: string;
+}
+
+const peer = '10.0.0.2:2380';
+
+export const causeExamples: Readonly<Record<Exclude<CauseId, 'program-error' | 'request-refused'>, CauseExample>> = {
+  'unknown-flag': { group: 'start', messages: ['flag provided but not defined: -enable-v2'] },
+  'env-shadows-flag': {
+    group: 'start',
+    messages: ['conflicting environment variable is shadowed by corresponding command-line flag'],
+  },
+  'invalid-flags': {
+    group: 'start',
+    subject: 'name',
+    messages: ['error verifying flags', "couldn't find local name"],
+  },
+  'settings-unreadable': { group: 'start', subject: '/etc/etcd/etcd.conf.yml' },
+  'listen-name-unknown': { group: 'start', subject: 'cp-2', messages: ['listen tcp: lookup cp-2: no such host'] },
+  'port-in-use': { group: 'start', subject: '10.0.0.2:2379', messages: ['bind: address already in use'] },
+  'address-changed': {
+    group: 'start',
+    subject: '10.0.0.2',
+    messages: ['bind: cannot assign requested address', 'this server is a not a member of the etcd cluster'],
+  },
+  'data-dir-locked': {
+    group: 'start',
+    messages: ['db file is flocked by another process, or taking too long', 'fileutil: file already locked'],
+  },
+  'data-dir-permission': { group: 'start', messages: ['open /var/lib/etcd: permission denied'] },
+  'disk-full': { group: 'start', messages: ['no space left on device'] },
+  'disk-failure': { group: 'start', messages: ['input/output error', 'read-only file system'] },
+  'data-of-newer-release': { group: 'start', subject: '3.5', messages: ['cluster cannot be downgraded'] },
+  'v2-data': { group: 'start', messages: ['detected disallowed custom content in v2store'] },
+  'manifest-invalid': { group: 'start', subject: 'etcd.yaml' },
+  'manifest-missing': { group: 'start', subject: '/root/etcd.yaml' },
+  'manifest-duplicate': { group: 'start', subject: 'etcd.yaml.bak' },
+  'service-stopped': { group: 'start', subject: 'etcd' },
+  'data-dir-not-mounted': { group: 'start', subject: '/var/lib/etcd-restored' },
+  'data-dir-read-only': { group: 'start' },
+  'known-defect': { group: 'start', messages: ['unexpected removal of unknown remote peer'] },
+  'unknown-error': { group: 'start' },
+
+  'db-damaged': {
+    group: 'data',
+    messages: [
+      'panic: freepages: failed to get all reachable pages',
+      'panic: assertion failed: Page expected to be: 10, but self identifies as 0',
+      'both meta pages are invalid',
+    ],
+  },
+  'wal-damaged': { group: 'data', messages: ['walpb: crc mismatch', 'wal: file not found'] },
+  'db-not-recoverable': {
+    group: 'data',
+    messages: ['failed to recover v3 backend from snapshot', 'failed to find [SNAPSHOT-INDEX].snap.db'],
+  },
+  'raft-log-lost': {
+    group: 'data',
+    messages: ['tocommit(21) is out of range [lastIndex(0)]. Was the raft log corrupted, truncated, or lost?'],
+  },
+  'already-bootstrapped': { group: 'data', messages: ['member 84d46ce35a89b084 has already been bootstrapped'] },
+  'data-missing': { group: 'data' },
+  'volume-not-mounted': { group: 'data', subject: '/var/lib/etcd' },
+  'started-empty': { group: 'data' },
+  'newest-data-unused': { group: 'data', omitsMeaning: true },
+  'data-of-other-member': { group: 'data', subject: 'cp-1', title: 'cp-2 has the data and the member ID of cp-1' },
+  'data-exchanged': { group: 'data' },
+  'data-inconsistent': { group: 'data', messages: ['found data inconsistency with peers'] },
+  'ahead-of-majority': { group: 'data' },
+  'histories-diverged': { group: 'data' },
+  'restore-refused': { group: 'data', messages: ['snapshot missing hash but --skip-hash-check=false'] },
+  'restored-alone': { group: 'data', messages: ['request sent was ignored by remote peer due to cluster ID mismatch'] },
+  'restored-wrong-identity': { group: 'data', subject: 'http://localhost:2380' },
+
+  'quorum-lost': {
+    group: 'members',
+    messages: ['context deadline exceeded', 'etcdserver: no leader', 'etcdserver: request timed out'],
+  },
+  'host-unreachable': { group: 'members', messages: ['connect: no route to host'] },
+  'member-removed': { group: 'members', messages: ['the member has been permanently removed from the cluster'] },
+  'member-list-differs': { group: 'members', messages: ['error validating peerURLs', 'member count is unequal'] },
+  'cluster-id-mismatch': { group: 'members', messages: ['request cluster ID mismatch'] },
+  'forced-new-cluster': { group: 'members', messages: ['forcing restart member'] },
+  'added-member-not-started': { group: 'members', messages: ['prober detected unhealthy status'] },
+  'learner-not-promoted': { group: 'members', messages: ['membership: too many learner members in cluster'] },
+  'learner-not-started': { group: 'members' },
+  'node-reset': { group: 'members' },
+
+  'cert-expired': {
+    group: 'network',
+    subject: 'peer',
+    messages: ['x509: certificate has expired or is not yet valid'],
+  },
+  'cert-wrong-ca': { group: 'network', subject: 'peer', messages: ['x509: certificate signed by unknown authority'] },
+  'ca-differs': { group: 'network', title: 'The CA of cp-2 differs from that of the other members' },
+  'cert-missing-san': {
+    group: 'network',
+    subject: 'server',
+    messages: ['x509: certificate is valid for 127.0.0.1, not 10.0.0.2', "it doesn't contain any IP SANs"],
+  },
+  'cert-usage': {
+    group: 'network',
+    subject: 'peer',
+    messages: ['x509: certificate specifies an incompatible key usage'],
+  },
+  'cert-key-mismatch': { group: 'network', messages: ['tls: private key does not match public key'] },
+  'cert-unreadable': { group: 'network', messages: ['tls: failed to find any PEM data in certificate input'] },
+  'scheme-mismatch': { group: 'network', messages: ['tls: first record does not look like a TLS handshake'] },
+  'peer-unreachable': { group: 'network', subject: peer, messages: [`dial tcp ${peer}: i/o timeout`] },
+  'peer-name-unknown': { group: 'network', subject: 'cp-2', messages: ['dial tcp: lookup cp-2: no such host'] },
+  'clock-skew': { group: 'network', messages: ['prober found high clock drift'] },
+  'api-server-setting': { group: 'network', subject: 'etcd-servers' },
+
+  'quota-exceeded': { group: 'space', messages: ['etcdserver: mvcc: database space exceeded', 'alarm:NOSPACE'] },
+  'alarm-not-disarmed': { group: 'space', messages: ['etcdserver: no space'] },
+  'corrupt-alarm-left': { group: 'space', messages: ['etcdserver: corrupt cluster'] },
+
+  'slow-disk': {
+    group: 'speed',
+    subject: '1423',
+    messages: ['slow fdatasync', 'leader failed to send out heartbeat on time'],
+  },
+  'expensive-reads': { group: 'speed', subject: '/registry/pods/', messages: ['apply request took too long'] },
+  'process-paused': { group: 'speed', messages: ['timed out waiting for read index response'] },
+
+  'stopped-by-signal': { group: 'stopped', subject: 'again', messages: ['received signal; shutting down'] },
+  killed: { group: 'stopped', messages: ['Main process exited, code=killed, status=9/KILL'] },
+  'probe-port-differs': { group: 'stopped', subject: '127.0.0.1:2381' },
+  'process-suspended': { group: 'stopped' },
+};
+
+/** The errors that the clients of a working etcd get. */
+export const refusalExamples: Readonly<Record<StartRefusal, string>> = {
+  requestTooLarge: 'etcdserver: request is too large',
+  tooManyOperations: 'etcdserver: too many operations in txn request',
+  duplicateKey: 'etcdserver: duplicate key given in txn request',
+  messageTooLarge: 'grpc: received message larger than max (5242880 vs. 4194304)',
+  responseTooLarge: 'grpc: trying to send message larger than max (2200000000 vs. 2147483647)',
+  tooManyRequests: 'etcdserver: too many requests',
+  compacted: 'etcdserver: mvcc: required revision has been compacted',
+  futureRevision: 'etcdserver: mvcc: required revision is a future revision',
+  leaseGone: 'etcdserver: requested lease not found',
+  noUser: 'etcdserver: user name is empty',
+  wrongPassword: 'etcdserver: authentication failed, invalid user ID or password',
+  noAuthentication: 'etcdserver: authentication is not enabled',
+  staleToken: 'etcdserver: invalid auth token',
+  permission: 'etcdserver: permission denied',
+  commonName: 'CommonName of client sending a request against gateway will be ignored and not used as expected',
+  listsWithoutUser: 'Failed to get list of machines from http://etcd:2379/v3: <InvalidArgument',
+  learnerEndpoint: 'etcdserver: rpc not supported for learner',
+  tooManyLearners: 'etcdserver: too many learner members in cluster',
+  unsafeMemberChange: 'etcdserver: unhealthy cluster',
+  memberExists: 'etcdserver: Peer URLs already exists',
+  tooManyPings: 'rpc error: code = Unavailable desc = … too_many_pings',
+  v2: 'client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint',
+  gatewayPath: 'POST /v3beta/kv/range … 404',
+  proxyTimeout: 'upstream timed out … /v3/watch',
+  proxyBodySize: 'client intended to send too large body … /v3/kv/put',
+  httpProxy: 'rpc error: code = Unavailable desc = … failed to do connect handshake',
+  notGrpc: 'rpc error: code = Unavailable desc = unexpected HTTP status code received from server',
+};
+
+/** The messages of the programs around etcd. Undefined for a message that reports a recovery. */
+export const programExamples: Readonly<Record<ProgramMessageId, string | undefined>> = {
+  invalidManifest: "etcd.yaml: couldn't parse as pod",
+  noImage: 'failed to "StartContainer" for "etcd" with ImagePullBackOff',
+  noContainer: 'failed to "StartContainer" for "etcd" with CreateContainerError',
+  undecryptable: 'unable to transform key "/registry/secrets/shop/db": no matching prefix found',
+  leftoverMember: '[ERROR DirAvailable--var-lib-etcd]: /var/lib/etcd is not empty',
+  resetKeptMember: '[reset] Failed to remove etcd member',
+  oldForKubeadm: 'this version of kubeadm only supports external etcd version >= 3.5.21',
+  notExecutable: 'etcd.service: Failed at step EXEC spawning /usr/local/bin/etcd',
+  otherArchitecture: 'exec /usr/local/bin/etcd: exec format error',
+  missingLibrary: "etcd: /lib64/libc.so.6: version `GLIBC_2.34' not found",
+  temporaryPort: 'Failed to reconcile with temporary etcd: listen tcp 127.0.0.1:2399: bind: address already in use',
+  otherToken: 'bootstrap data already found and encrypted with different token',
+  unencodedPassword: 'failed to parse datastore DSN URL',
+  newerFiles: 'newer than datastore and could cause a cluster outage',
+  duplicateName: 'duplicate node name found, please use a unique name for this node',
+  addressTaken: 'Adding member cp-2-new=https://10.0.0.2:2380 to etcd cluster [cp-2-old=https://10.0.0.2:2380]',
+  removedServer: 'tombstone file has been detected but --server is empty',
+  resetFlag: 'restart without --cluster-reset flag now',
+  noSnapshotFile: 'etcd: snapshot path does not exist',
+  noEmbeddedEtcd: 'but embedded etcd is not enabled',
+  serverNotServing: 'failed to get CA certs: Get "https://10.0.0.1:9345/cacerts"',
+  noEtcdUser: 'missing required: user: unknown user etcd',
+  noTalosImage: 'service[etcd](Failed): Failed to run pre stage: failed to pull image',
+  noTalosAddress: 'Waiting for etcd spec',
+  alreadyBootstrapped: 'etcd data directory is not empty',
+  twoMembers: 'etcd member count(2) is insufficient to maintain quorum',
+  foreignMember: 'found unexpected etcd member',
+  slowSyncs: 'etcd disk metrics exceeded known thresholds',
+  destroyedData: 'dataDir has been destroyed and must be removed from the cluster',
+  unlistedData: 'not found in member list but dataDir exists',
+  otherNodeAddress: 'Expected node IP to be 10.0.0.2 got 10.0.0.7',
+  staleMemberId: 'Updating member in existing cluster Error: etcdserver: member not found',
+  emptyMemberId: '/bitnami/etcd/data/member_id: No such file or directory',
+  headlessService: 'Headless service domain does not have an IP per initial member in the cluster',
+  noRootPassword: 'The ETCD_ROOT_PASSWORD environment variable is empty or not set',
+  noRecoverySnapshot: 'There was no snapshot to restore',
+  changedCluster: 'Etcd Cluster ID changed from',
+  oldForApisix: 'etcd cluster version 3.3.0 is less than the required version 3.4.0',
+  gatewayOff: 'gRPC gateway is not enabled in etcd cluster',
+  notEtcd: 'got malformed version message',
+  upgradeFailed: 'Failed to upgrade etcd',
+  memberCheckFailed: 'etcd cluster is not healthy',
+  noEndpoints: 'error syncing endpoints with etcd',
+  joinUnfinished: 'can only promote a learner member which is in sync with leader',
+  crashLoop: 'back-off 5m0s restarting failed container=etcd pod=etcd-cp-2',
+  podFails: 'etcd-cp-2   0/1   CrashLoopBackOff',
+  containerExited: 'Exited   etcd   7',
+  dockerExited: 'Exited (1) 2 minutes ago   etcd',
+  outOfMemory: 'etcd invoked oom-killer',
+  probeFailed: 'Container etcd failed liveness probe',
+  noStorage: 'Unable to create storage backend',
+  notReady: '[-]etcd failed: reason withheld',
+  learnerStalled: 'has not yet been promoted from learner',
+  joinWaits: 'Waiting for other members to finish joining etcd cluster',
+  reconcileFailed: 'Failed to reconcile with temporary etcd',
+  defragmentFailed: 'failed to defragment etcd database',
+  podNotSynced: 'Pod for etcd not synced',
+  serverWaits: 'Waiting for etcd server to become available',
+  snapshotFailed: 'Failed to take scheduled snapshot',
+  talosMemberDown: 'failed to leave cluster',
+  talosLearner: 'failed promoting member',
+  talosJoinWaits: 'etcd is waiting to join the cluster',
+  talosUnhealthy: 'service is not healthy: etcd',
+  memberUnhealthy: '2 of 3 members are available, cp-2 is unhealthy',
+  notAdded: 'not found in member list, check operator logs',
+  leaderChanges: 'Detected leader change increase of',
+  operatorCutOff: 'giving up getting a cached client',
+  podJoinWaits: 'Cluster not healthy, not adding self to cluster',
+  podsNotResponding: '==> Cluster not responding!',
+  hookFailed: 'Unable to list members, are all members healthy?',
+  primaryDemoted: 'demoting self because DCS is not accessible',
+  patroniCutOff: 'No more machines in the cluster',
+  smallerRevision: 'received smaller revision, rev=',
+  apisixCutOff: 'no healthy etcd endpoint available',
+  unitTimedOut: 'etcd.service: start operation timed out',
+  unitFailed: 'Job for etcd.service failed',
+  scriptOnly: '==> Detected data from previous deployments',
+  slowApiServer: 'leaderelection lost',
+  apiServerDown: 'The connection to the server 10.0.0.1:6443 was refused',
+  kubeadmDone: undefined,
+  serverReady: undefined,
+  talosHealthy: undefined,
+  patroniWorks: undefined,
+  apisixConnected: undefined,
+};
