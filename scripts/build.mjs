@@ -325,16 +325,6 @@ function removeUnusedBanners(names) {
   }
 }
 
-/** The README for users who install the package: without the parts that need a checkout. */
-function packagedReadme() {
-  const readme = readFileSync(join(root, 'README.md'), 'utf8');
-  const packaged = readme.replaceAll(/<!-- checkout only -->[\s\S]*?<!-- end of checkout only -->\n+/g, '');
-  if (packaged === readme || packaged.includes('checkout only -->')) {
-    throw new Error('README.md does not mark the parts that need a checkout.');
-  }
-  return packaged;
-}
-
 function files(folder, suffix) {
   return readdirSync(join(root, folder), { recursive: true })
     .map(name => join(folder, name))
@@ -429,5 +419,4 @@ for (const options of [
 }
 if (production) {
   writeFileSync(join(root, 'dist/ThirdPartyNotices.txt'), thirdPartyNotices(root, bundled));
-  writeFileSync(join(root, 'dist/README.md'), packagedReadme());
 }

@@ -106,6 +106,7 @@ const subjects = {
       'packaging',
       'releaseFiles',
       'scripts',
+      'showcase',
       'start',
       'structure',
       'support',

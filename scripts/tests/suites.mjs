@@ -63,7 +63,7 @@ const suites = [
     {
       quick: { only: '@quick' },
       needs: inWindow,
-      preparations: { 'e2e/browse/kineJourney.test.js': 'kine-0.13' },
+      preparations: { 'e2e/browse/kineJourney.test.js': 'kine-0.13', 'e2e/showcase.test.js': 'kubernetes' },
       load: loads.window,
     },
     120_000,

@@ -65,7 +65,7 @@ describe('the tree, the table and the watch side by side', () => {
   });
 
   it('show the same failure of a Pod, without a click', async () => {
-    const { page, pictures } = workbench();
+    const { page, screenshot } = workbench();
     const name = 'checkout-7d9c6b5f48-x2lqv';
     await putPod('cart-5b8f6d7c94-k7m2p');
     await putPod(name);
@@ -73,6 +73,6 @@ describe('the tree, the table and the watch side by side', () => {
     await rowsOfPage(0).filter({ hasText: name }).filter({ hasText: 'CrashLoopBackOff' }).waitFor();
     await rowsOfPage(1).filter({ hasText: name }).filter({ hasText: 'True → False' }).waitFor();
     await treeRows(page).filter({ hasText: 'CrashLoopBackOff' }).waitFor();
-    await pictures('daily work');
+    await screenshot('daily work');
   });
 });

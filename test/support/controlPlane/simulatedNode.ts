@@ -48,7 +48,8 @@ async function runRound(api: ApiClient, round: number, givesAddresses: boolean):
   }
 }
 
-async function runPod(api: ApiClient, { metadata, status }: ApiObject, givesAddresses: boolean): Promise<void> {
+async function runPod(api: ApiClient, pod: ApiObject, givesAddresses: boolean): Promise<void> {
+  const { metadata, status } = pod;
   const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`;
   if (metadata.deletionTimestamp) {
     await api.delete(path, { gracePeriodSeconds: 0, preconditions: { uid: metadata.uid } });
@@ -56,6 +57,14 @@ async function runPod(api: ApiClient, { metadata, status }: ApiObject, givesAddr
     const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: new Date() }];
     addresses++;
     const podIP = givesAddresses ? `10.244.${addresses >> 8}.${addresses & 0xff}` : undefined;
-    await api.patch(`${path}/status`, { status: { phase: 'Running', conditions, podIP } });
+    const containerStatuses = describeRunningContainers(pod);
+    await api.patch(`${path}/status`, { status: { phase: 'Running', conditions, podIP, containerStatuses } });
   }
+}
+
+/** Without these, a running Pod would have 0 of 1 containers ready, and the tree would show it with a warning. */
+function describeRunningContainers({ spec }: ApiObject) {
+  const { containers } = spec as { containers: readonly { name: string; image: string }[] };
+  const state = { running: { startedAt: new Date() } };
+  return containers.map(({ name, image }) => ({ name, image, imageID: '', ready: true, restartCount: 0, state }));
 }

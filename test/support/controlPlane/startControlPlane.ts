@@ -3,7 +3,7 @@ import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts, makeCertificates, type RunningEtcd, startEtcd } from '../etcd';
+import { freePorts, makeCertificates, type RunningEtcd, type StartEtcdOptions, startEtcd } from '../etcd';
 import { type GuardedProcess, startGuarded } from '../etcd/guardedProcess';
 import { eventually, retryWhile } from '../eventually';
 import { testResultsDirectory } from '../testResults';
@@ -28,8 +28,18 @@ export interface ControlPlane {
   stop(): Promise<void>;
 }
 
+interface ControlPlaneOptions {
+  readonly hasAuditLog?: boolean;
+  /** See {@link startSimulatedNode}. */
+  readonly givesAddresses?: boolean;
+  readonly etcdOptions?: StartEtcdOptions;
+  /** The path of an EncryptionConfiguration. The API server reads it each time that it starts. */
+  readonly encryptionConfiguration?: string;
+}
+
 /** Resolves when the API server is ready and the controllers work. @throws {UnavailableError} */
-export async function startControlPlane({ hasAuditLog = false, givesAddresses = false } = {}): Promise<ControlPlane> {
+export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
+  const { hasAuditLog = false, givesAddresses = false, etcdOptions, encryptionConfiguration } = options;
   const programs = await findKubernetes();
   const folder = await mkdtemp(join(tmpdir(), 'etcdscope-control-plane-'));
   const undo: (() => unknown)[] = [() => rm(folder, { recursive: true, force: true })];
@@ -45,8 +55,9 @@ export async function startControlPlane({ hasAuditLog = false, givesAddresses = 
     return started;
   };
   try {
-    const etcd = await startEtcd({ version: '3.5' });
+    const etcd = await startEtcd({ version: '3.5', ...etcdOptions });
     undo.push(() => etcd.stop());
+    const etcdFlags = await writeEtcdCredentials(folder, etcd);
     const [port] = await freePorts(1);
     const url = `https://127.0.0.1:${port}`;
     const { token, ca, files } = await writeCredentials(folder, url);
@@ -57,6 +68,8 @@ export async function startControlPlane({ hasAuditLog = false, givesAddresses = 
     const startApiServer = () =>
       start('kube-apiserver', {
         ...(hasAuditLog && { 'audit-log-path': auditLog, 'audit-policy-file': policy }),
+        ...(encryptionConfiguration && { 'encryption-provider-config': encryptionConfiguration }),
+        ...etcdFlags,
         'etcd-servers': etcd.endpoints.join(),
         'bind-address': '127.0.0.1',
         'secure-port': port,
@@ -125,6 +138,21 @@ async function endAndKeepLog(program: KubernetesProgram, started: GuardedProcess
   await started.kill();
   await mkdir(join(testResultsDirectory, 'logs'), { recursive: true });
   await writeFile(join(testResultsDirectory, 'logs', `${program}.${started.pid}.log`), started.output());
+}
+
+/** Returns the flags with which the API server connects to an etcd that has TLS. */
+async function writeEtcdCredentials(folder: string, { certificates }: RunningEtcd): Promise<Record<string, string>> {
+  if (!certificates) {
+    return {};
+  }
+  const { ca, client } = certificates;
+  const contents = { 'etcd-cafile': ca, 'etcd-certfile': client.certificate, 'etcd-keyfile': client.key };
+  const flags: Record<string, string> = {};
+  for (const [flag, content] of Object.entries(contents)) {
+    flags[flag] = join(folder, flag);
+    await writeFile(join(folder, flag), content, { mode: 0o600 });
+  }
+  return flags;
 }
 
 /** Writes what the programs need to trust each other: one token for all clients, and a certificate for the server. */

@@ -106,7 +106,10 @@ describe('the package that users install', () => {
     const readme = textOf('readme.md');
     assert.match(readme, /^# etcdscope\n\n\*\*\w/);
     assert.match(readme, /^## Where is your etcd\?$/m);
-    assert.doesNotMatch(readme, /npm (start|test)|checkout only/);
+    assert.doesNotMatch(readme, /npm (start|test)/);
+    // The Marketplace cannot resolve a relative address.
+    assert.match(readme, /\]\(https:\/\/\S+\/raw\/main\/docs\/pictures\/showcase-object\.png\)/);
+    assert.doesNotMatch(readme, /\]\((?!https:)/);
   });
 
   it('has a command line that runs from its own package, with nothing else', function () {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
+import { guidePages } from '#report/guides';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 
 describe('the documentation', () => {
@@ -31,37 +32,61 @@ describe('the documentation', () => {
     const isBroken = (page: string, link: string) => {
       const [, published, file = '', anchor] =
         /^(https:\/\/github.com\/etcdscope\/etcdscope\/blob\/main\/)?([^#]*)#?(.*)/.exec(link) ?? [];
+      if (!published && link.startsWith('https://')) {
+        return false;
+      }
       const path = file === '' ? page : join(published ? '' : dirname(page), file);
       return !existsSync(join(repositoryRoot, path)) || (anchor && !anchorsOf(path).includes(anchor));
     };
+    const withoutCode = (text: string) => text.replaceAll(/```.*?```/gs, '');
     const broken = [
       'README.md',
       'CONTRIBUTING.md',
       'SECURITY.md',
+      'package.nls.json',
+      'package.nls.zh-cn.json',
       ...inDocs('.md').map(name => `docs/${name}`),
     ].flatMap(page =>
-      [...read(page).matchAll(/\]\((\S+?)\)/g)]
-        .filter(([, link = '']) => isBroken(page, link))
+      [...withoutCode(read(page)).matchAll(/\]\((\S+?)\)/g)]
+        .filter(([, link = '']) => !link.startsWith('command:') && isBroken(page, link))
         .map(([, link]) => `${page}: ${link}`),
     );
     assert.deepEqual(broken, []);
   });
 
+  it('has each guide that the program links to', () => {
+    assert.deepEqual(
+      Object.values(guidePages).filter(page => !inDocs('.md').includes(page)),
+      [],
+    );
+  });
+
+  it('lists each guide and each reference page in its index', () => {
+    const index = read('docs/README.md');
+    assert.deepEqual(
+      inDocs('.md').filter(page => page.includes('/') && !index.includes(`(${page})`)),
+      [],
+    );
+  });
+
   it('names only sources that exist', () => {
-    const missing = ['CONTRIBUTING.md', 'docs/architecture.md'].flatMap(page =>
-      [...read(page).matchAll(/`([\w/.]+\/(?:[\w.]+\.ts)?)`/g)]
+    const designs = inDocs('.md').flatMap(name => (name.startsWith('design/') ? [`docs/${name}`] : []));
+    const missing = ['CONTRIBUTING.md', 'docs/architecture.md', 'docs/maintaining.md', ...designs].flatMap(page =>
+      [...read(page).matchAll(/`((?:src|test|[a-z]\w+)\/(?:[\w/.]+\/)?(?:[\w.]+\.ts)?)`/g)]
         .map(([, path = '']) => path)
-        .filter(path => !['', 'src'].some(top => existsSync(join(repositoryRoot, top, path)))),
+        // The design texts also have keys, which end with a slash.
+        .filter(path => !designs.includes(page) || path.endsWith('.ts'))
+        .filter(path => !['', 'src', 'src/core'].some(top => existsSync(join(repositoryRoot, top, path)))),
     );
     assert.deepEqual(missing, []);
   });
 
-  it('has a page for each subject', () => {
+  it('has a reference page for each subject', () => {
     const subjects = readdirSync(join(repositoryRoot, 'src/vscode')).filter(
       name => !['shared', 'tasks'].includes(name),
     );
     assert.deepEqual(
-      subjects.filter(name => !inDocs('.md').includes(`${name}.md`)),
+      subjects.filter(name => !inDocs('.md').includes(`reference/${name}.md`)),
       [],
     );
   });
