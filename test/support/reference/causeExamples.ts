@@ -144,7 +144,7 @@ export const causeExamples: Readonly<Record<Exclude<CauseId, 'program-error' | '
   'slow-disk': {
     group: 'speed',
     subject: '1423',
-    messages: ['slow fdatasync', 'leader failed to send out heartbeat on time'],
+    messages: ['slow fdatasync', 'apply request took too long', 'leader failed to send out heartbeat on time'],
   },
   'expensive-reads': { group: 'speed', subject: '/registry/pods/', messages: ['apply request took too long'] },
   'process-paused': { group: 'speed', messages: ['timed out waiting for read index response'] },
