@@ -128,8 +128,9 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
     return (space.size ?? Number.POSITIVE_INFINITY) < (quotaOf(space, options) ?? 0) * roomyQuotaUse;
   });
   const isAlarmOnly = raised.length > 0 && isRoomy && options.compactRevision === undefined;
-  const compactRevision = isAlarmOnly ? 0n : compactRevisionOf(facts, options, raised.length > 0);
   const liveBytes = liveBytesOf(facts);
+  const isUrgent = raised.length > 0 || isFillingWithHistory(facts, options, liveBytes);
+  const compactRevision = isAlarmOnly ? 0n : compactRevisionOf(facts, options, isUrgent);
   const kept = keptShare(facts, compactRevision);
   const space = facts.members.flatMap(member => forecast(member, options, liveBytes, kept));
   const obstacles = obstaclesOf(facts, members, raised.length > 0);
@@ -233,10 +234,21 @@ function quotaOf({ quota, quotaSource }: MemberSpace, options: FreeSpaceOptions)
   return quotaSource === 'assumed' ? options.quota : quota;
 }
 
+/**
+ * Returns true if a database needs maintenance, and most of it is old revisions. That happens, for example, right after
+ * somebody has deleted large keys to make room.
+ */
+function isFillingWithHistory(facts: HealthFacts, options: FreeSpaceOptions, liveBytes: number | undefined): boolean {
+  const space = facts.members.flatMap(member => forecast(member, options, liveBytes, 1));
+  const isCrowded = space.some(({ size, quota = 0 }) => quota > 0 && size >= quota * roomyQuotaUse);
+  return isCrowded && causeOf(space, liveBytes) === 'oldRevisions';
+}
+
+/** @param isUrgent True if even recent history must be removed. */
 function compactRevisionOf(
   { compaction, takenAt }: HealthFacts,
   { compactRevision }: FreeSpaceOptions,
-  isFull: boolean,
+  isUrgent: boolean,
 ): bigint {
   if (!compaction.value) {
     return compactRevision ?? 0n;
@@ -246,7 +258,7 @@ function compactRevisionOf(
     return compactRevision > last ? compactRevision : 0n;
   }
   const oldest = oldestRevisionAt ?? lastCompactionAt;
-  const isRecent = !isFull && oldest !== undefined && takenAt - oldest < recentHistory;
+  const isRecent = !isUrgent && oldest !== undefined && takenAt - oldest < recentHistory;
   return isRecent || currentRevision <= last ? 0n : currentRevision;
 }
 

@@ -402,7 +402,10 @@ function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly 
 
 function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
   const table = buildTable(plan.largest, [
-    { title: l10n.t('Prefix or resource'), cell: ({ resource }) => [{ code: resource }] },
+    {
+      title: l10n.t('Prefix or resource'),
+      cell: ({ resource }) => (resource === '' ? l10n.t('keys without a prefix') : [{ code: resource }]),
+    },
     { title: l10n.t('Keys'), cell: ({ count }) => count.toLocaleString(textLanguage), isNumber: true },
     {
       title: l10n.t('Estimated size'),

@@ -16,6 +16,11 @@ function sized(id: bigint, size: number, inUse: number, changes: Partial<MemberF
   });
 }
 
+/** Keys whose current values have a size, in MiB. */
+function currentKeys(size: number): HealthFacts['otherPrefixes'] {
+  return { value: [{ resource: '/app/', count: 1, sampled: 1, sampledBytes: size, estimatedBytes: size * mebibyte }] };
+}
+
 function steps(changes: Partial<HealthFacts>, options?: FreeSpaceOptions): readonly string[] {
   return planFreeSpace(healthFacts(changes), options).steps.map(stepText);
 }
@@ -76,6 +81,14 @@ describe('a plan to free space', () => {
     assert.deepEqual(steps({ members: [sized(1n, 20, 19)], compaction: recentlyCompacted }), []);
   });
 
+  it('removes recent history too, if it fills a database that needs maintenance', () => {
+    const stepsFor = (size: number, live: number) =>
+      steps({ members: [sized(1n, size, size)], compaction: recentlyCompacted, otherPrefixes: currentKeys(live) });
+    assert.deepEqual(stepsFor(81, 10), ['compact 5000', 'defragment 1', 'proveWrites']);
+    assert.deepEqual(stepsFor(81, 70), []);
+    assert.deepEqual(stepsFor(30, 3), []);
+  });
+
   it('has nobody to hand over to on a single member, and no learner either', () => {
     const learner = sized(2n, 80, 20, { isLearner: true, role: 'learner' });
     assert.deepEqual(steps({ members: [sized(1n, 80, 20)], compaction: recentlyCompacted }), [
@@ -108,14 +121,7 @@ describe('a plan to free space', () => {
 
   it('tells what fills the largest database', () => {
     const causeOf = (size: number, inUse: number, live: number) =>
-      planFreeSpace(
-        healthFacts({
-          members: [sized(1n, size, inUse)],
-          otherPrefixes: {
-            value: [{ resource: '/app/', count: 1, sampled: 1, sampledBytes: live, estimatedBytes: live * mebibyte }],
-          },
-        }),
-      ).cause;
+      planFreeSpace(healthFacts({ members: [sized(1n, size, inUse)], otherPrefixes: currentKeys(live) })).cause;
     assert.deepEqual(
       [causeOf(90, 20, 10), causeOf(90, 80, 10), causeOf(90, 80, 60), causeOf(90, 80, 500)],
       ['freePages', 'oldRevisions', 'liveData', 'unknown'],
