@@ -135,6 +135,7 @@ describe('the commands of a diagnosis, run as they are printed @newEtcd', functi
     await second.configure({ 'initial-cluster-state': 'existing' });
     await second.shell('systemctl start etcd');
     assert.match((await result).stdout, /Done\./);
+    assert.equal(printed.match(/--initial-cluster-state=existing/g)?.length, 1);
     const moved = second.peerUrl.replace('127.0.0.1', 'localhost');
     await runCommandLine(['member', 'update', 'm2', `--peer-urls=${moved}`, ...options]);
     assert.ok((await first.shell('etcdctl member list')).includes(`m2, ${moved}, ${second.clientUrl}, false`));

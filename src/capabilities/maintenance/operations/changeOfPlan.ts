@@ -136,13 +136,15 @@ function carryOut<P extends Plan>(
     signal,
     onEvent: ({ index, state, report }) => {
       const hasEnded = state === 'ended';
+      // A step that waits reports its state several times.
+      const hasJustBegun = steps[index] === undefined;
       steps[index] = report;
       const share = (index + Number(hasEnded)) / plan.steps.length;
       progress?.(share);
       onProgress?.({ share, steps: [...steps] });
       if (hasEnded) {
         onStepEnd?.({ sentence: stepSentence(report, plan), logLine: `${report.step.kind} ${report.outcome}` });
-      } else if (report.step.kind === 'awaitMember') {
+      } else if (hasJustBegun && report.step.kind === 'awaitMember') {
         for (const command of startCommands?.(plan) ?? []) {
           warn?.(command);
         }
