@@ -447,6 +447,11 @@ const counts =
 /** Each front end names its own option, field or button. */
 const ownAdvice =
   /(add --)?skip \d+|add --encryption-configuration FILE, [\w ]+|choose the EncryptionConfiguration [\w ]+|(etcdscope changes|the History of the cluster) reads|(?<=that it does not know\. ).*/g;
+/** The advice on a file to check a backup with, and on a first EncryptionConfiguration, which only VS Code can create. */
+const ownFileAdvice =
+  /(Name|Give|Choose) your saved copy .*|Give every API server an EncryptionConfiguration, .*|Run .* to check all of them, and .*/g;
+/** Only a terminal can leave a machine out of a restore. */
+const onlyInTerminal = / If one is lost for good, leave it out with --gone\./g;
 /** Only a tab holds deleted values, and names the version of the extension. */
 const onlyInTab = /\n +The values stay available until .*|(?<=etcdscope) \d+\.\d+\.\d+/g;
 /** People get the age of a backup and its keys from `snapshot check`, which agents cannot run. */
@@ -459,7 +464,9 @@ function listLines(text: string, { varies, extraSection, hasTwoHeadlines }: Ques
   const [verdict = '', ...sections] = text
     .replaceAll(counts, '')
     .replaceAll(ownAdvice, 'ADVICE')
+    .replaceAll(ownFileAdvice, 'ADVICE')
     .replaceAll(nextSteps, '')
+    .replaceAll(onlyInTerminal, '')
     .replaceAll(onlyInTab, '')
     .replaceAll(onlyForAgent, '')
     .replaceAll(/\/\S*etcdscope-test-\w+\//g, '')
