@@ -46,12 +46,12 @@ describe('the write-ahead log of a member', function () {
     await cluster?.stop();
   });
 
-  it('says when something was deleted that is still missing @packaged', async () => {
+  it('says when something was deleted that is still missing', async () => {
     const target = { connectionId: connectionId() };
     assert.equal((await showDeleted(target)).text, '2 keys with the prefix /lost/ | deleted');
   });
 
-  it('shows former values in documents that cannot be written', async () => {
+  it('shows former values in documents that cannot be written @packaged', async () => {
     const uri = uriOf('/lost/a', connectionId()).with({ query: 'revision=2' });
     const document = await openEditor(uri);
     assert.equal(document.getText(), 'value of a');
