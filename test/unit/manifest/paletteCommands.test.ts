@@ -174,6 +174,14 @@ describe('the titles of commands', () => {
     );
   });
 
+  it('are in the palette if a how-to guide says to run them without naming a menu', () => {
+    const named = matchesIn(['docs/how-to'], /\brun\s+\*\*([^*:]+)\*\*/gi);
+    assert.deepEqual(
+      named.filter(([title]) => !taskOf(title)?.paletteTitle),
+      [],
+    );
+  });
+
   it('are in the palette if the extension or a guide asks the user to run them', () => {
     assert.deepEqual(
       matchesIn(['src', 'media', 'docs'], quoted).filter(([title]) => !taskOf(title)?.paletteTitle),
