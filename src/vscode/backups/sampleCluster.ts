@@ -41,7 +41,10 @@ export async function openSample(services: SnapshotServices, kind: unknown): Pro
   }
   await vscode.commands.executeCommand(`${views.keyspace}.focus`);
   await openSnapshots.add(entry);
+  services.selection.choose?.(connectionId);
   await connections.connect(connectionId);
+  // Below a connection that is expanded, the new row would be out of sight.
+  await vscode.commands.executeCommand(commands.revealInTree, { connectionId }, { preserveFocus: true, isLate: true });
   if (isIncident) {
     await vscode.commands.executeCommand(commands.whatChanged, { connectionId });
   } else {

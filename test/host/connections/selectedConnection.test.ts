@@ -79,6 +79,14 @@ describe('a command of the palette', function () {
     await assertWatchesOn('Frozen');
   });
 
+  it('selects the row of the sample that it has opened, which can be far below the other connections', async () => {
+    await select('writable');
+    await vscode.commands.executeCommand(commands.openSample);
+    const [row] = treeView(views.keyspace).selection as readonly { connectionId: string }[];
+    assert.match(row?.connectionId ?? '', /^snapshot-/);
+    await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId: row?.connectionId });
+  });
+
   it('asks if the selected connection is closed, although only one is open', async () => {
     let offered: readonly string[] = [];
     try {
