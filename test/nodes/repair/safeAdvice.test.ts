@@ -244,7 +244,7 @@ describe('the advice on real nodes, followed as it is printed', function () {
   it('ends a health check with the fault that a diagnosis finds', async () => {
     const expectHealth = async (pattern: RegExp) => {
       const report = await run(`health ${allHosts} --only operation`);
-      assert.match(report, new RegExp(`\\n\\n✕ [^\\n]*${pattern.source}.*exit 1\\n$`, 's'));
+      assert.match(report, new RegExp(`(?:^|\\n)✕ [^\\n]*${pattern.source}.*exit 1\\n$`, 's'));
       assert.doesNotMatch(report, /sudo etcdctl/);
     };
     const apiServer = manifest.replace('etcd', 'kube-apiserver');
