@@ -57,20 +57,25 @@ export function selectRepairSteps(plan: RepairPlan, parts: readonly PlanPart[], 
 
 /**
  * Returns the steps that finish an interrupted repair.
- * @param isObsolete True if the cluster is healthy, because somebody has repaired it in the meantime.
+ * @param isHealthy True if the cluster is healthy, for example because somebody has repaired it in the meantime.
  */
 export function selectRemainingSteps(
   { plan, state, finalStepsDone }: EarlierRepair,
-  isObsolete = false,
+  isHealthy = false,
 ): readonly PlannedStep[] {
   const steps =
     state === 'reversible'
       ? selectRepairSteps(plan, ['guards', 'reversible', 'final', 'verification'])
       : selectRepairSteps(plan, ['final', 'verification'], Math.min(finalStepsDone, plan.final.length));
+  // A backup can be restored over a healthy cluster, so health does not show that the restore has happened.
+  const isRestorePending = plan.kind === 'restore' && state === 'reversible';
+  if (!isHealthy || isRestorePending) {
+    return steps;
+  }
   // An API server can work with what it has cached of the former data, so its restart is never omitted.
   const isHarmless = ({ part, step }: PlannedStep) =>
     part === 'verification' || (step.kind === 'restartKubernetes' && state === 'final');
-  return isObsolete ? steps.filter(isHarmless) : steps;
+  return steps.filter(isHarmless);
 }
 
 /** The content of the journals, by the hosts under which their nodes are reached. */

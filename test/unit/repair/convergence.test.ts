@@ -46,6 +46,10 @@ class Operator {
     private readonly afterInterruption: 'finish' | 'undo' | 'abandon' = 'finish',
   ) {}
 
+  chooseBackup(): void {
+    this.decisions = { ...this.decisions, backup };
+  }
+
   async bringToHealth(): Promise<void> {
     const situations = new Set<string>();
     for (let round = 0; round < maxRounds; round++) {
@@ -192,7 +196,7 @@ class Operator {
     switch (refusal.reason) {
       case 'competing':
       case 'noData':
-        this.decisions = { ...this.decisions, backup };
+        this.chooseBackup();
         break;
       case 'unsharedWrites':
         this.decisions = model.hasQuorum
@@ -282,6 +286,21 @@ describe('a repair, from any state and with an interruption after each step', ()
     const cluster = new ModelCluster(['none', 'none', 'cutOff'], []).observe();
     const { actions, end } = planCourse(cluster, { gone: [], replace: [], backup });
     assert.deepEqual([actions, end], [[], { reason: 'noMajority', names: [cluster.members[2]?.name] }]);
+  });
+
+  it('finishes the restore of a healthy cluster, wherever it was interrupted', async () => {
+    for (let steps = 0; ; steps++) {
+      const model = new ModelCluster(['none', 'none', 'none'], []);
+      model.stepsUntilInterruption = steps;
+      const operator = new Operator(model);
+      operator.chooseBackup();
+      await operator.bringToHealth();
+      const unrestored = model.members.filter(({ formerData }) => formerData === undefined);
+      assert.deepEqual(unrestored, [], `interrupted after ${steps} steps`);
+      if (!operator.wasInterrupted) {
+        return;
+      }
+    }
   });
 
   it('asks about the other members of a backup before it restores on one that has started empty', () => {
