@@ -87,6 +87,17 @@ describe('the page of a key rollout', () => {
     assert.deepEqual(toDo(factsOf({}, { oldestRevision: 90n })), ['Remove the earlier keys']);
   });
 
+  it('shows no step as done before a single API server has used the new key', () => {
+    for (const servers of [['10.0.0.1'], []]) {
+      const { stages = [], verdict } = view(factsOf({ uses: [old] }, { servers }));
+      assert.deepEqual(
+        stages.map(({ state }) => state),
+        ['current', 'planned', 'planned', 'planned'],
+      );
+      assert.equal(verdict.detail, 'Step 1 of 4: Encrypt with the new key on every API server.');
+    }
+  });
+
   it('never tells to load a file that API servers have left behind, or do not use', () => {
     const verdict = (uses: readonly KeyUse[]) => {
       const facts = factsOf({ uses }, read);

@@ -4,6 +4,7 @@
  */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '#core/base/collections';
 import { usesPowerShell } from '#core/base/localShell';
 import { shellWord } from '#core/base/shellQuoting';
 import type { KeyUseReport } from '#core/encryption/keyUse';
@@ -98,8 +99,8 @@ export function rolloutSteps(facts: RolloutFacts): readonly RolloutStep[] {
   const isRewritten = isRead && use !== undefined && use.state !== 'counting' && fresh === total;
   const isCompacted =
     isRewritten && isWritten && use.cleanSince !== undefined && (oldestRevision ?? 0n) >= use.cleanSince;
-  return [
-    stepOf(readFinding(facts), isRead, true),
+  return presentItems([
+    !skipsReadStage(facts) && stepOf(readFinding(facts), isRead, true),
     stepOf(writeFinding(facts), isWritten, isRead),
     {
       // An API server that does not have the key could read nothing any more. A single one has it, or writes with the
@@ -113,7 +114,7 @@ export function rolloutSteps(facts: RolloutFacts): readonly RolloutStep[] {
       ...stepOf(removeFinding(facts), false, file.stage === 'only' || (isCompacted && isWritten)),
       title: l10n.t('Remove the earlier keys'),
     },
-  ];
+  ]);
 }
 
 function stepOf(finding: ReportFinding<RolloutButton>, isDone: boolean, hasBegun: boolean): RolloutStep {
@@ -125,6 +126,15 @@ function decideStepState(isDone: boolean, hasBegun: boolean): RolloutStep['state
     return 'done';
   }
   return hasBegun ? 'running' : 'planned';
+}
+
+/**
+ * Returns true for a single API server that starts with the file that encrypts. It has no file that only decrypts, so
+ * showing that step as done would claim that the key is already installed.
+ */
+function skipsReadStage({ file, servers, previous }: RolloutFacts): boolean {
+  const isSingleServer = servers.length === 1 || (servers.length === 0 && previous === undefined);
+  return file.stage !== 'read' && isSingleServer;
 }
 
 /** Returns true if there are several API servers, which a Secret can check one by one. */
