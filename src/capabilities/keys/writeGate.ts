@@ -79,11 +79,13 @@ function withWarningLines<Outcome extends ChangeOutcome>(
   if (!apply) {
     return change;
   }
+  // A dialog needs the bullets of these lines, but a list has its own.
+  const items = lines.map(line => [line.replace(/^• /, '')]);
   return {
     ...change,
     hasHazards: change.hasHazards || lines.length > 0,
     consequences: consequences.map((section, index) =>
-      index === 0 ? { ...section, items: [...lines.map(line => [line]), ...(section.items ?? [])] } : section,
+      index === 0 ? { ...section, items: [...items, ...(section.items ?? [])] } : section,
     ),
     alternatives: alternatives?.map(each => withWarningLines(each, lines, beforeWrite)),
     apply: async context => {
