@@ -12,7 +12,7 @@ export interface BackupFile {
 export function systemdFiles(plan: BackupPlan): readonly BackupFile[] {
   const folder = '/etc/systemd/system';
   const instructions = [
-    ...comment(l10n.t('Save the three files on one machine of the cluster that has etcdctl:')),
+    ...comment(l10n.t('Save the three files on one machine of the cluster that has etcdctl and etcdutl:')),
     `#   ${scriptPath} (chmod 700)`,
     `#   ${folder}/etcd-backup.service`,
     `#   ${folder}/etcd-backup.timer`,
@@ -60,9 +60,12 @@ export function systemdFiles(plan: BackupPlan): readonly BackupFile[] {
 export function cronFiles(plan: BackupPlan): readonly BackupFile[] {
   const instructions = [
     ...comment(
-      l10n.t('Save this file as {path} on one machine of the cluster that has etcdctl. Test it once as root:', {
-        path: scriptPath,
-      }),
+      l10n.t(
+        'Save this file as {path} on one machine of the cluster that has etcdctl and etcdutl. Test it once as root:',
+        {
+          path: scriptPath,
+        },
+      ),
     ),
     `#   chmod 700 ${scriptPath} && ${scriptPath}`,
     ...comment(l10n.t('Then add it to cron, which sends mail to root when a backup fails:')),
