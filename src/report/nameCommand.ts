@@ -6,6 +6,7 @@ function listTitles() {
   return {
     audit: l10n.t('Audit Encryption at Rest'),
     changes: l10n.t('the History of the cluster'),
+    compact: l10n.t('Compact'),
     diagnose: l10n.t('Diagnose'),
     'diagnose --ssh': l10n.t('Diagnose the Nodes'),
     disarm: l10n.t('Disarm Alarm'),

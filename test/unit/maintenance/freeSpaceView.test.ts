@@ -60,6 +60,16 @@ describe('a plan to free space in words', () => {
     assert.equal(view({ members: unknown }).verdict.level, 'information');
   });
 
+  it('does not say that there is nothing to free while it keeps history of an unknown size', () => {
+    const sizes = { databaseSize: BigInt(81 * mebibyte), databaseSizeInUse: BigInt(81 * mebibyte) };
+    const history = { currentRevision: 5000n, compactRevision: 4000n, lastCompactionAt: takenAt - 60_000 };
+    const { sentence, detail } = view({
+      members: [member(1n, { status: statusFacts(1n, sizes) })],
+      compaction: { value: history },
+    }).verdict;
+    assert.match(`${sentence} ${detail}`, /frees nothing, because it keeps the recent history.*run .*compact.* first/i);
+  });
+
   it('never advises to delete keys because of an estimate', () => {
     const full = members.map(({ id }) => {
       const sizes = { databaseSize: BigInt(99 * mebibyte), databaseSizeInUse: BigInt(99 * mebibyte) };

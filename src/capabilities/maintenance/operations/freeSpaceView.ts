@@ -104,6 +104,13 @@ function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdic
   if (!isMeasured(plan)) {
     return { level: 'information', sentence: describeMinimumFreed(plan, freed), detail: cause };
   }
+  if (keepsLargeHistory(plan)) {
+    return {
+      level: 'information',
+      sentence: l10n.t('The plan frees nothing, because it keeps the recent history'),
+      detail: `${cause} ${l10n.t('To remove the recent history too, run {0} first.', nameCommand('compact'))}`,
+    };
+  }
   if (plan.steps.length === 0) {
     return goodIfSeen(
       plan.space.length >= plan.members.length,
@@ -123,6 +130,11 @@ function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdic
         : l10n.t('About {amount} can be freed on all members together', { amount }),
     detail: cause,
   };
+}
+
+/** Returns true if the plan has no steps, although the history that it keeps can be most of a database. */
+function keepsLargeHistory({ steps, hasHistory, cause }: FreeSpacePlan): boolean {
+  return steps.length === 0 && hasHistory && (cause === 'oldRevisions' || cause === 'unknown');
 }
 
 function describeMinimumFreed(plan: FreeSpacePlan, freed: number): string {
