@@ -268,6 +268,8 @@ export interface ReportSection<Own extends Button = never> {
   readonly table?: ReportTable<Own>;
   readonly list?: ReportList<Own>;
   readonly commands?: readonly string[];
+  /** True if its commands are the text of a file. A terminal does not indent it, because that breaks `#!` and `---`. */
+  readonly isFile?: boolean;
 }
 
 /** `Own` is the union of the buttons that only this report has, see buttons.ts. */

@@ -181,7 +181,7 @@ class Page {
         this.table(table);
       }
     }
-    this.commands([...lanesText(section.lanes), ...commands], '  ');
+    this.commands([...lanesText(section.lanes), ...commands], section.isFile ? '' : '  ');
   }
 
   private step({ state, title, detail }: ReportStep, index: number): void {
@@ -216,10 +216,12 @@ class Page {
   }
 
   private commands(commands: readonly string[], indent: string): void {
-    for (const line of commands.flatMap(command =>
-      terminalText(isBlock(command) ? `\n${command}` : command).split('\n'),
-    )) {
-      this.lines.push(`${indent}${line}`);
+    for (const command of commands) {
+      // A shell does not recognize the last line of a here-document if it is indented.
+      const prefix = command.endsWith('\nEOF') ? '' : indent;
+      for (const line of terminalText(isBlock(command) ? `\n${command}` : command).split('\n')) {
+        this.lines.push(`${prefix}${line}`);
+      }
     }
   }
 

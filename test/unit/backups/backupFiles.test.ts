@@ -4,11 +4,13 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { type BackupFile, cronFiles, systemdFiles } from '#capabilities/backups/schedule/backupFiles';
+import { backupScheduleCapability } from '#capabilities/backups/schedule/backupScheduleCapability';
 import { backupScript, schedules } from '#capabilities/backups/schedule/backupScript';
 import { type ClusterEtcd, cronJobFiles } from '#capabilities/backups/schedule/cronJob';
 import { bytesFromText } from '#core/base/bytes';
 import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { textOfReport } from '#report/writers/reportText';
 import { skip } from '#test/support/skip';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { skipOnWindows } from '#test/support/windows';
@@ -166,5 +168,17 @@ describe('the CronJob for backups', () => {
     // `$$` becomes `$`, and `$(NAME)` the value of a variable.
     const [{ command } = { command: [] }] = podOf({}).containers;
     assert.doesNotMatch(command.join('\n'), /\$\$|\$\(\w+\)/);
+  });
+});
+
+describe('the files of a schedule in a terminal', () => {
+  it('are printed unchanged, so that they work if they are saved as they are', () => {
+    const plain = { ...plan, connection: { name: 'lab', endpoints: ['https://etcd:2379'] } };
+    for (const files of [systemdFiles(plain), cronFiles(plain), cronJobFiles(plain, {})]) {
+      const printed = textOfReport(backupScheduleCapability.report(files), { showsAll: true });
+      for (const { text } of files) {
+        assert.ok(printed.includes(`\n${text.trimEnd()}\n`), printed);
+      }
+    }
   });
 });

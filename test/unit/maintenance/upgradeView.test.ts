@@ -6,6 +6,7 @@ import { upgradeView } from '#capabilities/maintenance/kubernetesUpgrade/upgrade
 import { bytesFromText } from '#core/base/bytes';
 import { type CustomResourceVersions, storedVersions } from '#core/inspection/storedVersions';
 import { about } from '#report/buttons';
+import { textOfReport } from '#report/writers/reportText';
 import { MemoryReader } from '#test/support/memoryReader';
 import { runInPowerShell } from '#test/support/powerShell';
 
@@ -79,7 +80,10 @@ describe('the check before an upgrade of Kubernetes in words', () => {
     assert.deepEqual(commands, []);
     assert.match(JSON.stringify(findings), /can no longer read them.*autoscaling\/v2/);
     const outdated = { '/registry/ingress/shop/a': ['extensions/v1beta1', 'Ingress'] } as const;
-    const [migration = ''] = (await viewOf(outdated, { current: '1.37' })).commands;
+    const { view, commands: migrations } = await viewOf(outdated, { current: '1.37' });
+    const [migration = ''] = migrations;
+    // With any indentation, a shell would wait for the end of the here-document.
+    assert.ok(textOfReport(view, { showsAll: true }).includes(`\n${migration}\n`));
     assert.match(migration, /kind: StorageVersionMigration[\s\S]*group: networking\.k8s\.io\n {4}resource: ingresses/);
   });
 

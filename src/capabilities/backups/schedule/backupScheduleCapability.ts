@@ -59,6 +59,7 @@ export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof in
     sections: files.map(({ text }, index) => ({
       title: l10n.t('File {0}', numberText(index + 1)),
       commands: [text.trimEnd()],
+      isFile: true,
     })),
     actions: [],
   }),
