@@ -64,13 +64,17 @@ export function copyCommand(
   if (host === undefined && layout?.reachNode) {
     // No shell on the node removes the quotes that cmd passes on.
     const excluded = usesPowerShell() ? '*.tmp' : "'*.tmp'";
-    return withBinaryPipes(`${layout.reachNode(target)} ${pack(excluded)} > member.tgz`);
+    return saveAsArchive(`${layout.reachNode(target)} ${pack(excluded)}`);
   }
   const destination = host === undefined ? target : `ssh://${host}`;
   const remote = `sudo ${pack("'*.tmp'")}`;
   // ssh joins its arguments, so cmd needs no quotes. Neither does the host, whose grammar has nothing that cmd
   // interprets.
-  return usesPowerShell()
-    ? withBinaryPipes(`ssh ${destination} ${remote} > member.tgz`)
-    : `ssh ${shellWord(destination)} "${remote}" > member.tgz`;
+  return saveAsArchive(usesPowerShell() ? `ssh ${destination} ${remote}` : `ssh ${shellWord(destination)} "${remote}"`);
+}
+
+/** The archive contains Secrets, so other users must not read it. On Windows, it gets the permissions of its folder. */
+function saveAsArchive(command: string): string {
+  const saving = `${command} > member.tgz`;
+  return usesPowerShell() ? withBinaryPipes(saving) : `(umask 077; ${saving})`;
 }

@@ -191,7 +191,7 @@ export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
   const fetching = {
     title: l10n.t('For the Whole History'),
     text: [l10n.t('This copies the write-ahead log of a member, which contains every Secret, and reads it.')],
-    commands: [`(umask 077; ${timeline.logCopy}); etcdscope changes --wal member.tgz`],
+    commands: [`${timeline.logCopy}; etcdscope changes --wal member.tgz`],
   };
   const offers = presentItems([
     ...beforeThisSections(timeline.source, timeline.files, moments),
