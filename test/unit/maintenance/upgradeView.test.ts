@@ -87,6 +87,12 @@ describe('the check before an upgrade of Kubernetes in words', () => {
     assert.match(migration, /kind: StorageVersionMigration[\s\S]*group: networking\.k8s\.io\n {4}resource: ingresses/);
   });
 
+  it('does not rely on kubectl alone if the release of the cluster is unknown', async () => {
+    const stored = { '/registry/podsecuritypolicy/old': ['policy/v1beta1', 'PodSecurityPolicy'] } as const;
+    const { view } = await viewOf(stored);
+    assert.match(textOfReport(view), /If the cluster already runs Kubernetes 1\.29 or later: .*delete the keys/);
+  });
+
   it('prints no command for names that no API server has', async () => {
     const hostile = "x;rm -rf ~;'.$(id).example.com";
     const { commands, objects } = await viewOf({

@@ -30,7 +30,7 @@ export function unreadableFinding(group: VersionGroup, { stored, current }: Upgr
   const beforeUpgrade =
     replacement === undefined
       ? l10n.t(
-          'Save the objects and delete them: they cannot be converted to a newer version. After the upgrade, create them again in a version that Kubernetes {release} serves. Check again before you upgrade: an object with finalizers stays until these are removed.',
+          'Save the objects and delete them: they cannot be converted to a newer version. After the upgrade, create them again if Kubernetes {release} serves a newer version of the resource. Check again before you upgrade: an object with finalizers stays until these are removed.',
           { release },
         )
       : l10n.t('Rewrite the objects. The API server then stores them in a newer version, such as `{version}`.', {
@@ -43,12 +43,14 @@ export function unreadableFinding(group: VersionGroup, { stored, current }: Upgr
   return {
     level: 'bad',
     ...subjectOf(group),
-    paragraphs: [
+    paragraphs: presentItems([
       paragraph(
         l10n.t('The API server of Kubernetes {release} and later cannot read them.', { release: unreadableIn }),
       ),
+      current === undefined &&
+        paragraph(whenUnreadable, l10n.t('If the cluster already runs Kubernetes {0} or later', unreadableIn)),
       advice,
-    ],
+    ]),
     commands: isAlreadyUnreadable ? [] : commands,
   };
 }
