@@ -74,12 +74,14 @@ export class EncryptionHazards {
   }
 
   /**
-   * Returns true if nothing speaks for the key of encrypted values, while the resource has stored objects that show
-   * what is in use.
+   * Returns true if nothing shows that the API servers can read the values, while the resource has stored objects that
+   * show what is in use. That includes plaintext, because the last file of a key rollout has no identity provider.
    */
   private async isContradicted({ encryption, state, keys }: Group): Promise<boolean> {
     const directory = findResourceDirectory(keys[0] as Uint8Array, this.reader.etcdPrefixes);
-    if (!directory || encryption === plaintextProvider || state !== 'unproven') {
+    // With a configuration that lacks the identity provider, plaintext would be `unreadable`.
+    const isPermittedPlaintext = encryption === plaintextProvider && this.hasProvider !== undefined;
+    if (!directory || isPermittedPlaintext || state !== 'unproven') {
       return false;
     }
     const stored = await unlessDenied(this.reader.range({ ...prefixRange(directory), countOnly: true }));
@@ -134,7 +136,7 @@ function unreadableText(group: Group): string {
 function unusedText(group: Group): string {
   return group.encryption === plaintextProvider
     ? l10n.t(
-        '{keys} is plaintext, but the stored {resource} are encrypted. If the API servers have no identity provider, they can no longer list {resource} in any namespace.',
+        '{keys} is plaintext, but the stored {resource} are encrypted. If the API servers have no identity provider, they can no longer list {resource} in any namespace. Create the object with kubectl instead, which encrypts it.',
         namesFor(group),
       )
     : l10n.t(

@@ -286,6 +286,16 @@ describe('the gate for writes', function () {
     }
   });
 
+  it('holds back a plaintext Secret among encrypted ones, unless a configuration shows that it is readable', async () => {
+    const other = '/registry/secrets/shop/other';
+    await put(other, sealed.seal(bytesFromText(other), core('Secret', { name: 'other' }), 'one'));
+    const { revision } = await put(secretKey, core('Secret', {}));
+    await store.delete(bytesFromText(secretKey));
+    assert.match(await runWithoutKeys(restore(secretKey, revision)), /^2 .*Nothing was written.*no identity provider/);
+    assert.equal(await store.get(bytesFromText(secretKey)), undefined);
+    assert.match(await runWithoutKeys(`${restore(secretKey, revision)} --skip-validation`), /▲ Restored/);
+  });
+
   it('compares objects with the definition that is written, and keeps its stored versions', async () => {
     const key = '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
     const define = (name: string) =>
