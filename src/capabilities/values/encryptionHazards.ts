@@ -8,8 +8,13 @@ import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { StoredPlace } from '#core/kubernetes/registryObjects';
 import { namesOf } from '#report/keyInput';
 import { shortened } from '#report/messageText';
-import type { Encryption, Protection } from '../encryption/shared/atRestValues';
-import { findResourceDirectory, isEncryptionInUse, plaintextProvider } from '../encryption/shared/encryptionInUse';
+import type { Encryption, OpenedValue, Protection } from '../encryption/shared/atRestValues';
+import {
+  findResourceDirectory,
+  isEncryptionInUse,
+  plaintextProvider,
+  sampleEncryptedNeighbors,
+} from '../encryption/shared/encryptionInUse';
 import { type Hazard, unlessDenied } from './hazard';
 
 /** Values of one resource that are encrypted alike. */
@@ -37,13 +42,12 @@ export class EncryptionHazards {
   constructor(
     private readonly reader: KeyspaceReader,
     private readonly hasProvider: ProviderCheck | undefined,
+    private readonly open: (key: Uint8Array, value: Uint8Array) => Promise<OpenedValue>,
   ) {}
 
   add({ key, value }: Pick<KeyValue, 'key' | 'value'>, place: StoredPlace, protection: Protection | undefined): void {
     const { resource } = place.described;
-    const isUnreadable =
-      this.hasProvider?.(key, value) === false ||
-      (protection?.kind === 'locked' && isDecryptionFailure(protection.error));
+    const isUnreadable = this.isUnreadable({ key, value }, protection);
     if (!isUnreadable && !protection && resource !== 'secrets') {
       return;
     }
@@ -64,10 +68,12 @@ export class EncryptionHazards {
       } else if (index < maxSearches ? await this.isUnused(group) : state === 'unproven') {
         hazards.push({
           code: 'unusedKey',
-          isBlocking: await this.isContradicted(group),
+          isBlocking: (await this.isContradicted(group)) || (await this.cannotDecryptStored(keys)),
           keys,
           sentence: unusedText(group),
         });
+      } else if (index < maxSearches && (await this.hasOtherSecret(group))) {
+        hazards.push({ code: 'undecryptable', isBlocking: true, keys, sentence: otherSecretText(group) });
       }
     }
     return hazards;
@@ -86,6 +92,36 @@ export class EncryptionHazards {
     }
     const stored = await unlessDenied(this.reader.range({ ...prefixRange(directory), countOnly: true }));
     return (stored?.count ?? 0) > 0;
+  }
+
+  /** Returns true if stored objects use a key with the same name, but a different secret. Many clusters have a `key1`. */
+  private async hasOtherSecret({ encryption, keys }: Group): Promise<boolean> {
+    return encryption !== plaintextProvider && this.cannotDecryptStored(keys, encryption);
+  }
+
+  /**
+   * Returns true if the given configuration decrypts none of a few stored objects. It is then that of a backup or of a
+   * different cluster, and says nothing about what the API servers can read.
+   */
+  private async cannotDecryptStored(keys: readonly Uint8Array[], encryption?: Encryption): Promise<boolean> {
+    if (!this.hasProvider) {
+      return false;
+    }
+    const stored = (await unlessDenied(sampleEncryptedNeighbors(this.reader, keys, encryption))) ?? [];
+    for (const { key, value } of stored) {
+      const { protection } = await this.open(key, value);
+      if (!this.isUnreadable({ key, value }, protection)) {
+        return false;
+      }
+    }
+    return stored.length > 0;
+  }
+
+  private isUnreadable({ key, value }: Pick<KeyValue, 'key' | 'value'>, protection: Protection | undefined): boolean {
+    return (
+      this.hasProvider?.(key, value) === false ||
+      (protection?.kind === 'locked' && isDecryptionFailure(protection.error))
+    );
   }
 
   /**
@@ -131,6 +167,13 @@ function unreadableText(group: Group): string {
         "The EncryptionConfiguration cannot decrypt {keys}, encrypted with the key '{name}'. The API server could no longer list {resource} in any namespace. All API servers must have that key for {resource}, and the value must be intact and under its original name.",
         namesFor(group),
       );
+}
+
+function otherSecretText(group: Group): string {
+  return l10n.t(
+    "The stored {resource} are encrypted with a key that is also named '{name}', but the given EncryptionConfiguration cannot decrypt them. It seems to belong to a different cluster. With {keys}, the API server could no longer list {resource} in any namespace.",
+    namesFor(group),
+  );
 }
 
 function unusedText(group: Group): string {

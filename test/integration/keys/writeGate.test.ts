@@ -296,6 +296,25 @@ describe('the gate for writes', function () {
     assert.match(await runWithoutKeys(`${restore(secretKey, revision)} --skip-validation`), /▲ Restored/);
   });
 
+  it('does not trust a configuration that cannot decrypt the stored Secrets', async () => {
+    const other = '/registry/secrets/shop/other';
+    const secret = sealed.seal(bytesFromText(secretKey), core('Secret', {}), 'one');
+    const refusal = /^2 .*Nothing was written.*list secrets in any namespace/;
+    // The cluster has rotated its key since the backup, or it has its own key with the same name.
+    for (const [storedKeyName, restored] of [
+      ['newer', secret],
+      ['newer', core('Secret', {})],
+      ['one', secret],
+    ] as const) {
+      await put(other, bytesFromText(`k8s:enc:aescbc:v1:${storedKeyName}:${'x'.repeat(48)}`));
+      const { revision } = await put(secretKey, restored);
+      await store.delete(bytesFromText(secretKey));
+      assert.match(await run(restore(secretKey, revision)), refusal);
+    }
+    assert.match(await run(`put ${secretKey} --file=${await fileWith(core('Secret', {}))} --yes`), refusal);
+    assert.equal(await store.get(bytesFromText(secretKey)), undefined);
+  });
+
   it('compares objects with the definition that is written, and keeps its stored versions', async () => {
     const key = '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
     const define = (name: string) =>

@@ -3,6 +3,7 @@ import { bytesFromText, startsWithBytes } from '#core/base/bytes';
 import { throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
 import { walkValues } from '#core/keyspace/walkValues';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { describeStoredKey } from '#core/kubernetes/registryObjects';
@@ -11,6 +12,8 @@ import type { Encryption } from './atRestValues';
 
 /** Maximum number of objects of the same resource that are searched for the new key. */
 const maxSearched = 2000;
+/** One sample is not enough, because a single object can be corrupted. */
+const maxSamples = 5;
 
 export const plaintextProvider: Encryption = { provider: 'identity', version: '', keyName: 'identity' };
 
@@ -28,9 +31,7 @@ export async function isEncryptionInUse(
   if (!directory) {
     return false;
   }
-  const label = bytesFromText(
-    encryption ? `k8s:enc:${encryption.provider}:${encryption.version}:${encryption.keyName}:` : 'k8s:enc:',
-  );
+  const label = labelOf(encryption);
   const isMatch = ({ value }: KeyValue) =>
     encryption === plaintextProvider ? !isEncryptedAtRest(value) : startsWithBytes(value, label);
   const found = await hasMatch(reader, directory, isMatch);
@@ -41,6 +42,36 @@ export async function isEncryptionInUse(
   // Without any object, the namespaces show whether a wildcard encrypts all resources.
   const ofNamespaces = hasMatch(reader, bytesFromText(`${registry}/namespaces/`), isMatch);
   return (await ofNamespaces.catch(error => throwUnless(error, 'auth.permissionDenied'))) === true;
+}
+
+/**
+ * Returns a few encrypted objects of the same resource as some keys, other than these keys.
+ * @param encryption Without it, any encryption counts.
+ */
+export async function sampleEncryptedNeighbors(
+  reader: KeyspaceReader,
+  keys: readonly Uint8Array[],
+  encryption?: Encryption,
+): Promise<readonly KeyValue[]> {
+  const directory = keys[0] && findResourceDirectory(keys[0], reader.etcdPrefixes);
+  if (!directory) {
+    return [];
+  }
+  const label = labelOf(encryption);
+  const omitted = new Set(keys.map(keyText));
+  for await (const { keyValues, walked } of walkValues(reader, [directory], {})) {
+    const found = keyValues.filter(({ key, value }) => startsWithBytes(value, label) && !omitted.has(keyText(key)));
+    if (found.length > 0 || walked >= maxSearched) {
+      return found.slice(0, maxSamples);
+    }
+  }
+  return [];
+}
+
+function labelOf(encryption: Encryption | undefined): Uint8Array {
+  return bytesFromText(
+    encryption ? `k8s:enc:${encryption.provider}:${encryption.version}:${encryption.keyName}:` : 'k8s:enc:',
+  );
 }
 
 /** Returns the prefix of all objects of the resource of a key; undefined if the key is not that of an object. */

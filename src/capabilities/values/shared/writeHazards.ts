@@ -10,6 +10,7 @@ import { Limiter } from '#core/base/concurrency';
 import { throwIfAborted } from '#core/base/errors';
 import { yieldIfDue } from '#core/base/eventLoop';
 import type { CallOptions } from '#core/base/keyValue';
+import type { ProviderCheck } from '#core/encryption/keyCandidates';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { decodeValue } from '#core/kubernetes/decodeValue';
@@ -85,13 +86,17 @@ export class WriteHazards {
   private readonly holders = new Map<string, Uint8Array>();
   private readonly duplicates: AddressConflict[] = [];
   private readonly unfinished: Uint8Array[] = [];
+  private readonly encryption: EncryptionHazards | undefined;
   private readonly builtInVersions: VersionHazards;
   private readonly budget = { pluginCalls: maxPluginCalls };
 
   private constructor(
     private readonly target: HazardTarget,
-    private readonly encryption: EncryptionHazards | undefined,
+    hasProvider: ProviderCheck | undefined,
   ) {
+    this.encryption = target.isSealedLater
+      ? undefined
+      : new EncryptionHazards(target.reader, hasProvider, (key, value) => this.open(key, value));
     this.builtInVersions = new VersionHazards(
       target.reader,
       async (key, value) => (await this.open(key, value)).plaintext,
@@ -100,11 +105,9 @@ export class WriteHazards {
 
   /** @throws EtcdscopeError `cancelled`, and whatever reading the writes throws. */
   static async read(target: HazardTarget, writes: CheckedWrites, { signal }: CallOptions = {}): Promise<WriteHazards> {
-    const { reader, atRest, connectionId, isSealedLater } = target;
-    const encryption = isSealedLater
-      ? undefined
-      : new EncryptionHazards(reader, await atRest.providerCheck?.(connectionId));
-    const hazards = new WriteHazards(target, encryption);
+    const { atRest, connectionId, isSealedLater } = target;
+    const hasProvider = isSealedLater ? undefined : await atRest.providerCheck?.(connectionId);
+    const hazards = new WriteHazards(target, hasProvider);
     for await (const write of writes) {
       throwIfAborted(signal);
       await yieldIfDue();
