@@ -3,7 +3,7 @@
 import { bytesFromText } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions } from '#core/base/keyValue';
-import { usesPowerShell, withBinaryPipes } from '#core/base/localShell';
+import { savingToNewFile, usesPowerShell } from '#core/base/localShell';
 import { shellWord } from '#core/base/shellQuoting';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import { collectMembers } from '#core/health/collectMembers';
@@ -64,17 +64,12 @@ export function copyCommand(
   if (host === undefined && layout?.reachNode) {
     // No shell on the node removes the quotes that cmd passes on.
     const excluded = usesPowerShell() ? '*.tmp' : "'*.tmp'";
-    return saveAsArchive(`${layout.reachNode(target)} ${pack(excluded)}`);
+    return savingToNewFile(`${layout.reachNode(target)} ${pack(excluded)}`, 'member.tgz');
   }
   const destination = host === undefined ? target : `ssh://${host}`;
   const remote = `sudo ${pack("'*.tmp'")}`;
   // ssh joins its arguments, so cmd needs no quotes. Neither does the host, whose grammar has nothing that cmd
   // interprets.
-  return saveAsArchive(usesPowerShell() ? `ssh ${destination} ${remote}` : `ssh ${shellWord(destination)} "${remote}"`);
-}
-
-/** The archive contains Secrets, so other users must not read it. On Windows, it gets the permissions of its folder. */
-function saveAsArchive(command: string): string {
-  const saving = `${command} > member.tgz`;
-  return usesPowerShell() ? withBinaryPipes(saving) : `(umask 077; ${saving})`;
+  const command = usesPowerShell() ? `ssh ${destination} ${remote}` : `ssh ${shellWord(destination)} "${remote}"`;
+  return savingToNewFile(command, 'member.tgz');
 }

@@ -120,7 +120,7 @@ describe('a cluster behind ssh', function () {
     assert.equal((await run('compact', String(revision), '-c', 'lab', '--yes', '--confirm=lab')).code, 0);
     assert.match(
       (await run('changes', '--since=1h', '-c', 'lab')).stdout,
-      / \(umask 077; ssh ssh:\/\/node .* > member.tgz\); etcdscope changes --wal member.tgz/,
+      / \(umask 077; set -C; ssh ssh:\/\/node .* > member.tgz\); etcdscope changes --wal member.tgz/,
     );
     assert.match((await run('put', '/from-a-terminal', 'a', '--yes', ...flags)).stderr, /--yes --confirm=lab$/m);
   });

@@ -112,7 +112,7 @@ describe('the check before an upgrade of Kubernetes in words', () => {
       '/registry/deployments/shop/x': ['v1', 'EphemeralContainers'],
     });
     assert.deepEqual(commands, [
-      'kubectl get podgroups.v1alpha2.scheduling.k8s.io --all-namespaces -o yaml > podgroups-v1alpha2.yaml',
+      '(umask 077; set -C; kubectl get podgroups.v1alpha2.scheduling.k8s.io --all-namespaces -o yaml > podgroups-v1alpha2-2.yaml)',
       'kubectl delete podgroups.v1alpha2.scheduling.k8s.io a --namespace shop\nkubectl delete podgroups.v1alpha2.scheduling.k8s.io b --namespace shop',
     ]);
   });

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { batchesOf, presentItems } from '#core/base/collections';
-import { usesPowerShell, withBinaryPipes } from '#core/base/localShell';
+import { savingToNewFile, usesPowerShell } from '#core/base/localShell';
 import { shellWord } from '#core/base/shellQuoting';
 import type { CustomResourceVersions } from '#core/inspection/storedVersions';
 import { objectCommands } from '#core/kubernetes/kubectlCommands';
@@ -39,7 +39,7 @@ export function unreadableFinding(group: VersionGroup, { stored, current }: Upgr
   const advice = isAlreadyUnreadable
     ? paragraph(whenUnreadable, l10n.t('What to do'))
     : paragraph(beforeUpgrade, l10n.t('Before the upgrade'));
-  const commands = replacement === undefined ? deletionBlocks(group) : migrationBlocks(group, current);
+  const commands = replacement === undefined ? deletionBlocks(group, stored.revision) : migrationBlocks(group, current);
   return {
     level: 'bad',
     ...subjectOf(group),
@@ -169,8 +169,8 @@ function migrationBlocks(group: VersionGroup, current: string | undefined): read
 }
 
 /** Saving and deleting stay separate: a pasted block continues after a command that fails. */
-function deletionBlocks(group: VersionGroup): readonly string[] {
-  const pairs = group.map(deleteCommands);
+function deletionBlocks(group: VersionGroup, revision: bigint): readonly string[] {
+  const pairs = group.map(removed => deleteCommands(removed, revision));
   return [...blocksOf(pairs.flatMap(pair => pair.slice(0, 1))), ...blocksOf(pairs.flatMap(pair => pair.slice(1)))];
 }
 
@@ -226,13 +226,18 @@ function migrationCommands(resource: string, current: string | undefined): reado
  * Returns the commands that save the objects of a version and delete them, each by its name: the API server converts
  * all objects of a resource to any version that it serves, so that `--all` would delete those of other versions, too.
  * None if a name or the group does not fit, because the key may have been written by anybody.
+ * @param revision Names the file, so that the commands of a later check do not replace the only copy of deleted objects.
  */
-function deleteCommands({ resource, apiVersion, keys, count }: Removed): readonly string[] {
+function deleteCommands({ resource, apiVersion, keys, count }: Removed, revision: bigint): readonly string[] {
   const [plural = '', ...rest] = resource.split('.');
   const [group = '', version = ''] = apiVersion.split('/');
   const type = `${plural}.${version}.${group}`;
   const deletion = objectCommands({ keys, count }, 'delete', () => type);
+  const saving = savingToNewFile(
+    `kubectl get ${type} --all-namespaces -o yaml`,
+    `${plural}-${version}-${revision}.yaml`,
+  );
   return deletion !== undefined && group === rest.join('.') && /^v\d+(alpha\d+|beta\d+)?$/.test(version)
-    ? [withBinaryPipes(`kubectl get ${type} --all-namespaces -o yaml > ${plural}-${version}.yaml`), deletion]
+    ? [saving, deletion]
     : [];
 }
