@@ -5,9 +5,12 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { ClusterRestoreGuide } from '#capabilities/backups/restoreGuide/clusterRestoreGuide';
 import { restoreGuideView } from '#capabilities/backups/restoreGuide/restoreGuideView';
+import { describePlaintextNeed, sampleEncryptedValues } from '#capabilities/backups/restoreGuide/snapshotNeeds';
+import { bytesFromText } from '#core/base/bytes';
 import { describeSnapshot } from '#core/snapshot/openSnapshot';
 import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
 import { markdownOfReport } from '#report/writers/reportMarkdown';
+import { MemoryReader } from '#test/support/memoryReader';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 
@@ -61,6 +64,16 @@ describe('a restore plan in words', () => {
     assert.match(text, /--name=a[\s\S]*--name='b\$\(reboot\)'/);
     assert.match(text, /--bump-revision=1000001000/);
     assert.match(text, /--initial-cluster='a=https:\/\/10\.0\.0\.1:2380,b\$\(reboot\)=https:\/\/10\.0\.0\.2:2380'/);
+  });
+
+  it('names the identity provider for plaintext Secrets, and for no other plaintext', async () => {
+    const textWith = async (key: string) => {
+      const reader = new MemoryReader();
+      reader.put([key, bytesFromText('{}')]);
+      return textOf({ plaintextNeed: describePlaintextNeed(await sampleEncryptedValues(reader, undefined)) });
+    };
+    assert.match(await textWith('/registry/secrets/shop/a'), /need the identity provider/);
+    assert.doesNotMatch(await textWith('/registry/configmaps/shop/a'), /identity provider/);
   });
 
   it('warns of a snapshot of a different cluster, before anything else', () => {

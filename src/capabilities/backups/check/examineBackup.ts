@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
 import { prefixRange } from '#core/base/keyRange';
 import { bootstrapPrefix, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
 import { collectMembers } from '#core/health/collectMembers';
@@ -14,7 +15,7 @@ import { namespaceKeys } from '../../knownRegistries';
 import { timeOfRevision } from '../../revisionTimes';
 import { findRelation } from '../../sameCluster';
 import type { SnapshotSource } from '../../source';
-import { findMissingKeys } from '../restoreGuide/snapshotNeeds';
+import { describePlaintextNeed, findMissingKeys } from '../restoreGuide/snapshotNeeds';
 import type { BackupCheck, BackupStorage, Examination, Expectations, Judgment } from './backupAccess';
 import { type BackupContent, inspectBackup } from './inspectBackup';
 import { type JudgedBackup, judgeBackup } from './judgeBackup';
@@ -165,7 +166,8 @@ async function judgeEncryption(
     const sentence = frontEnd.isTerminal
       ? l10n.t('It requires these keys: {0}. Give your saved copy with --encryption-configuration.', names)
       : l10n.t('It requires these keys: {0}. Choose your saved copy with Set EncryptionConfiguration.', names);
-    return names ? { level: 'unknown', sentence } : withoutKeys;
+    const judgment: Judgment = names ? { level: 'unknown', sentence } : withoutKeys;
+    return { ...judgment, sentence: presentItems([judgment.sentence, describePlaintextNeed(samples)]).join(' ') };
   }
   try {
     const missing = await findMissingKeys(samples, await readConfiguration(keyFile, reader));

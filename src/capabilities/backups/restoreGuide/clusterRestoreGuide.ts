@@ -53,6 +53,8 @@ export interface ClusterRestoreGuide {
   readonly keyNames: readonly string[] | undefined;
   /** Those among them that the given EncryptionConfiguration lacks. */
   readonly missingKeys?: readonly string[];
+  /** See `describePlaintextNeed`. */
+  readonly plaintextNeed?: string | undefined;
 }
 
 type RebuiltDescription = Pick<

@@ -25,7 +25,7 @@ import { filesOf } from '../shared/earlierMoment';
 import type { ClusterRestoreGuide, DamagedCluster } from './clusterRestoreGuide';
 import { restoreGuideView } from './restoreGuideView';
 import { labelMember } from './restoreSections';
-import { findMissingKeys, sampleEncryptedValues } from './snapshotNeeds';
+import { describePlaintextNeed, findMissingKeys, sampleEncryptedValues } from './snapshotNeeds';
 
 /** Accepts only simple absolute paths, because the path becomes a part of shell commands. */
 export const isDataDirectory: Shape<string> = (value): value is string =>
@@ -106,6 +106,7 @@ async function prepareRestoreGuide(
       : (await namespaceKeys(reader, 'kube-system', '')).length > 0,
     madeAt: Date.now(),
     keyNames: samples?.keyNames,
+    plaintextNeed: samples && describePlaintextNeed(samples),
     missingKeys: keyFile && samples ? await findMissingKeys(samples, await readConfiguration(keyFile, reader)) : [],
   };
   const chain = source.kind === 'wal' ? source.file.report.chain : undefined;

@@ -96,6 +96,7 @@ function needsSection(plan: ClusterRestoreGuide): ReportSection {
     keyNames.length > 0 &&
       !storesEncryptionKeys &&
       l10n.t('An EncryptionConfiguration with these keys, and the secrets that they had then: {0}.', listed(keyNames)),
+    plan.plaintextNeed,
     description.alarms.length > 0 &&
       l10n.t(
         'The snapshot has an alarm, with which the cluster would refuse writes. The first step disarms it: {0}.',

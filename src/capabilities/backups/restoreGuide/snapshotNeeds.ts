@@ -1,5 +1,6 @@
 /** What a cluster must have before it can serve a snapshot. */
 
+import * as l10n from '@vscode/l10n';
 import { bytesFromText, startsWithBytes } from '#core/base/bytes';
 import { getOrCreate, groupBy } from '#core/base/collections';
 import { EtcdscopeError, hasCode } from '#core/base/errors';
@@ -82,6 +83,21 @@ export async function sampleEncryptedValues(
     }
   }
   return { keyNames: [...keyNames], hasKms, samples: [...samples.values()] };
+}
+
+/**
+ * Returns what the API servers need for the Secrets that are in plaintext; undefined if there are none. A cluster that
+ * has turned on encryption since the backup may no longer read plaintext.
+ */
+export function describePlaintextNeed({ samples }: EncryptedSamples): string | undefined {
+  const hasPlaintextSecrets = samples.some(
+    ({ resource, keyName }) => keyName === undefined && resource && groupResourceText(resource) === 'secrets',
+  );
+  return hasPlaintextSecrets
+    ? l10n.t(
+        'To read its plaintext Secrets, API servers that have an EncryptionConfiguration need the identity provider.',
+      )
+    : undefined;
 }
 
 /** Returns by how many bytes the values have grown. */
