@@ -214,9 +214,11 @@ class LockedRun {
       await this.onAll((shell, host) => {
         const content = Buffer.from(formatJournal(host, this.run.plan));
         const copy = `${repairJournalFile}.new`;
+        // If etcdscope is killed, `head` reads less than it should, and still succeeds.
+        const isComplete = `[ "$(wc -c <${copy})" -eq ${content.length} ]`;
         const keepFormer = `[ ! -e ${repairJournalFile} ] || cp ${repairJournalFile} ${repairJournalFile}.before-${this.run.plan.run}`;
         return shell.run(
-          `${receive(content)} >${copy} && sync ${copy} && { ${keepFormer}; } && mv -f ${copy} ${repairJournalFile} && sync ${nodeFolder}`,
+          `${receive(content)} >${copy} && ${isComplete} && sync ${copy} && { ${keepFormer}; } && mv -f ${copy} ${repairJournalFile} && sync ${nodeFolder}`,
           content,
         );
       });

@@ -130,6 +130,9 @@ describe('etcdscope repair on real nodes', function () {
     }
     await repair(`${allHosts} --abandon --yes`, /etcd stays stopped on cp1.*is given up.*exit 1$/s);
     await repair(`${allHosts} --abandon --yes`, refused('No repair is open'));
+    await onAll(': >/var/lib/etcdscope/journal');
+    await repair(restore, refused('journal .*cannot be read'));
+    await repair(`${allHosts} --abandon --yes`, /is given up.*exit 1$/s);
     await repair(restore, repaired);
   });
 

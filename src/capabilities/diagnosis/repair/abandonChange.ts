@@ -112,7 +112,9 @@ export function abandonRepair(
   { journals, machines }: Survey,
   changes: readonly NodeChanges[],
 ): Promise<LongOutcome> {
-  const hosts = changes.map(({ node }) => node.host).filter(host => journals.get(host));
+  // An empty journal blocks a repair like any other that cannot be read.
+  const withJournal = machines.filter(({ profile }) => profile.journal).map(({ node }) => node.host);
+  const hosts = changes.map(({ node }) => node.host).filter(host => withJournal.includes(host));
   const nodes = new Map(hosts.map(host => [host, { host, journal: journals.get(host) ?? '' }]));
   const close = async (shells: ReadonlyMap<string, NodeShell>): Promise<LongOutcome> => {
     for (const [host, shell] of shells) {
