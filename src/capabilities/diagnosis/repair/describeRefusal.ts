@@ -219,7 +219,7 @@ export function describeRefusal(
       return [
         l10n.t('No data of this cluster was found in {0}', names),
         l10n.t(
-          'Check that the disks are mounted, and name all members with --ssh. If the data is lost, --from requires a backup of this cluster.',
+          'Check that the disks are mounted, and name all members with --ssh. If the data is lost, --from requires a backup of this cluster. Without a backup, etcdscope snapshot rebuild with --include can often save the keys of a corrupted member.',
         ),
       ];
     case 'unusableBackup':
