@@ -172,18 +172,14 @@ function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection<EtcdU
     },
     records: {
       title: l10n.t('The members in each database'),
-      text: frontEnd.isTerminal
-        ? l10n.t(
-            'etcd {to} reads the list of members from a different place, where members that were removed long ago can still be listed. Run these commands with the name of each member, and the options of your cluster. The section "Members" must list the same members and roles as `etcdscope members`. Delete the snapshot afterwards.',
-            { to },
-          )
-        : l10n.t(
-            'etcd {to} reads the list of members from a different place, where members that were removed long ago can still be listed. To check it, each member sends a snapshot. It is deleted afterwards.',
-            { to },
-          ),
-      commands: frontEnd.isTerminal
-        ? ['etcdscope snapshot save member.db --member NAME --overwrite', 'etcdscope snapshot status member.db --all']
-        : [],
+      text: l10n.t(
+        'etcd {to} reads the list of members from a different place, where members that were removed long ago can still be listed. The check requires a snapshot of each member. To check by hand, run these commands for each member, with the options of your cluster. The section "Members" must list exactly the current members, with their roles. Delete the snapshot afterwards.',
+        { to },
+      ),
+      commands: [
+        'etcdscope snapshot save member.db --member NAME --overwrite',
+        'etcdscope snapshot status member.db --all',
+      ],
       action: { id: 'checkDatabases', label: l10n.t('Check Databases') },
     },
     v2store: {
