@@ -261,7 +261,12 @@ describe('the advice on real nodes, followed as it is printed', function () {
     await nodes.on('cp2', 'systemctl start containerd; systemctl restart kubelet');
     await nodes.on('cp1', untilAllServe);
 
+    // While cp1 is down, a lease could expire on the others. Their data would then differ, which is a different fault.
+    await nodes.on('cp2', stopEtcd);
+    await nodes.on('cp3', stopEtcd);
     await nodes.on('cp1', whileDown(`sed -i '/- --data-dir/a\\    - --force-new-cluster' ${manifest}`));
+    await nodes.on('cp1', `timeout 120 sh -c 'until ${etcdctl} endpoint health; do sleep 1; done'`);
+    await onEach(['cp2', 'cp3'], 'systemctl start kubelet');
     const { commands } = await expectCause('forced-new-cluster cp1');
     await expectHealth(/--force-new-cluster/);
     await repair(`${allHosts} --replace cp2,cp3 --yes --confirm cp2-cp3`, refused('has the flag --force-new-cluster'));
