@@ -165,7 +165,8 @@ describe('comparing a snapshot with its cluster', () => {
     const objects = () => store.range(prefixRange(bytesFromText('/registry/lab.example.com/clusterthings/')));
     const { keyValues, count } = await objects();
     await Promise.all([...keyValues, { key: bytesFromText(definition) }].map(({ key }) => store.delete(key)));
-    await clickRow(row('data-platform').first());
+    // A click could miss its row, because the tree is still catching up with the restore of the previous test.
+    await runCommand(page, 'Focus on Keyspace View');
     await page.keyboard.press('Home');
     await page.keyboard.press('ArrowLeft');
     await chooseFromContextMenu(row('snapshot.db').first(), 'Search Keys…');
