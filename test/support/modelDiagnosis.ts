@@ -113,7 +113,8 @@ function positionOf(model: ModelCluster, member: ModelMember): MemberPosition {
   };
 }
 
-async function* gather(model: ModelCluster): AsyncGenerator<DiagnosticFile, void> {
+/** Yields what a diagnosis would read from the nodes of a model. They have no logs. */
+export async function* gather(model: ModelCluster): AsyncGenerator<DiagnosticFile, void> {
   for (const member of model.members) {
     const { name, machine } = member;
     if (machine === 'off') {

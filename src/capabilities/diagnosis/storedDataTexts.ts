@@ -236,7 +236,7 @@ export const storedDataTexts = {
     const owner = nameText(subject);
     return {
       title: l10n.t('{0} has the data of {1}, with its member ID {2}', names, owner, storedMemberId(member) ?? ''),
-      meaning: `${reason} ${l10n.t('While it runs, it can take over the connections of {0}.', owner)}`,
+      meaning: `${reason} ${l10n.t('While it runs, it can take over the connections of {0}, and make its etcd exit with "tocommit is out of range".', owner)}`,
       ...replace(cluster, members, causes),
     };
   },

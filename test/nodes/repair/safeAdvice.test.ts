@@ -65,6 +65,13 @@ describe('the advice on real nodes, followed as it is printed', function () {
   it('replaces a clone, after the copy of its manifest is gone, and mounts a volume', async () => {
     await nodes.on('cp2', whileDown('tar -C /var/lib/etcd -cf /share/clone.tar member'));
     await nodes.on('cp1', untilAllServe);
+    // A clone that reaches the leader can end the etcd of cp2 at any time, and then there is no quorum for a repair.
+    const peerRule = 'ipproto tcp dport 2380 unreachable';
+    const untilSetAside = 'until ls -d /var/lib/etcd/member.before-*; do sleep 0.2; done';
+    await nodes.on(
+      'cp3',
+      `ip rule add ${peerRule}; systemd-run sh -c '${untilSetAside} >/dev/null 2>&1; ip rule del ${peerRule}'`,
+    );
     await nodes.on(
       'cp3',
       whileDown(

@@ -45,6 +45,9 @@ export const ownFault: Rule = (cluster, earlier) =>
     ) {
       return [];
     }
+    if (isEndedByClone(earlier, member, fault)) {
+      return [];
+    }
     // The kubelet keeps the log of the former Pod for a while. If no new one has started, that is the fault.
     const isBlocked = cluster.reports.some(
       ({ detail, last }) =>
@@ -78,6 +81,16 @@ export const ownFault: Rule = (cluster, earlier) =>
       }),
     ];
   });
+
+/**
+ * A clone confirms entries in the name of the member whose ID it has. The leader then expects that member to have them,
+ * and the member ends with the same panic as one that has lost its log, although its files are intact.
+ */
+function isEndedByClone(earlier: readonly Finding[], member: KnownMember, fault: Signal): boolean {
+  const hasClone = earlier.some(({ id, subject }) => id === 'data-of-other-member' && subject === member.name);
+  const hasData = member.position?.revision !== undefined;
+  return hasClone && hasData && fault.last.text.includes('tocommit(');
+}
 
 /** Returns true if a member was removed while it ran and has stayed down, which is how a cluster is made smaller. */
 export function isRetired({ members }: DiagnosedCluster, member: KnownMember): boolean {
