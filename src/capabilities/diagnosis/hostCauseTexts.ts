@@ -33,7 +33,7 @@ import {
   withTools,
   writeRepairFor,
 } from './remedies';
-import { copyData } from './storedDataTexts';
+import { adviseOnChangedCopy, copyData } from './storedDataTexts';
 
 const noRestart = ({ node }: Words) =>
   distributionOf(node).certificates === 'withRestart'
@@ -415,7 +415,7 @@ function moveWithoutQuorum({ cluster, members }: Words, moves: readonly NodeStep
   }
   const copy = copyData(cluster, newest);
   return {
-    remedy: `${lost} ${l10n.t('Otherwise, restore all members from the data of {0}, which is the newest. That writes a list with the new peer URLs.', namesOfMembers([newest]))}`,
+    remedy: `${lost} ${l10n.t('Otherwise, restore all members from the data of {0}, which is the newest. That writes a list with the new peer URLs.', namesOfMembers([newest]))} ${adviseOnChangedCopy()}`,
     steps: [copy],
     commands: [writeRepairFor(cluster, { from: copy.file })],
     danger: l10n.t(

@@ -66,6 +66,13 @@ export function copyData(cluster: DiagnosedCluster, member: KnownMember): NodeSt
   return { kind: 'copyData', node: { ...node, host: sshHost ?? node.host }, file, isOnNode };
 }
 
+/** tar reads the database page by page. Even the few commits with which etcd starts can leave such a copy corrupted. */
+export function adviseOnChangedCopy(): string {
+  return l10n.t(
+    'If tar reports that member/snap/db has changed, that copy can be corrupted. Rename it, and copy again, if necessary with etcd stopped.',
+  );
+}
+
 /** Returns the members that serve. They are no majority if they have left the others out, as after a restore of one. */
 function describeServingSide({ cluster, members }: Words) {
   const serving = cluster.members.filter(member => member.answer?.hasLeader && !members.includes(member));
@@ -97,10 +104,13 @@ function offerBothSides(words: Words): Omit<CauseText, 'title'> {
             'This happens if the other members were rolled back, for example to old disk snapshots, or if the cluster was split.',
           ),
     ].join(' '),
-    remedy: l10n.t(
-      'FIRST copy the data of {0}, because the leader can overwrite it. Then choose one side. Both commands show a plan before they change anything.',
-      names,
-    ),
+    remedy: [
+      l10n.t(
+        'FIRST copy the data of {0}, because the leader can overwrite it. Then choose one side. Both commands show a plan before they change anything.',
+        names,
+      ),
+      adviseOnChangedCopy(),
+    ].join(' '),
     steps: copies,
     commands: [
       comment(l10n.t('EITHER keep the data of {1}, and lose the writes that are only on {0}:', names, others.names)),
@@ -118,9 +128,12 @@ function offerBothSides(words: Words): Omit<CauseText, 'title'> {
 function offerEachSide({ cluster, members }: Words): Omit<CauseText, 'title'> {
   const copies = members.map(member => copyData(cluster, member));
   return {
-    remedy: l10n.t(
-      'Copy the data of each side, and compare the copies with etcdscope diff. Then restore the one whose writes you keep.',
-    ),
+    remedy: [
+      l10n.t(
+        'Copy the data of each side, and compare the copies with etcdscope diff. Then restore the one whose writes you keep.',
+      ),
+      adviseOnChangedCopy(),
+    ].join(' '),
     steps: copies,
     commands: members.flatMap(({ name }, index) => [
       comment(l10n.t('To keep the data of {0}, and lose the writes that only other members have:', nameText(name))),

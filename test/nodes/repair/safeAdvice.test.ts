@@ -62,6 +62,20 @@ describe('the advice on real nodes, followed as it is printed', function () {
     }
   }
 
+  /** Copies a data directory to the desk. If etcd has written to its database in the meantime, it copies again. */
+  async function copyAsAdvised(command: string | undefined): Promise<void> {
+    const copy = () => nodes.on('desk', `set +e; cd /root; exec 2>&1\n${command}\ntrue`);
+    await eventually(
+      'a copy of a database that has not changed',
+      async () => {
+        await nodes.on('desk', 'rm -f /root/cp?-*.tar.gz');
+        assert.doesNotMatch(await copy(), /member\/snap\/db: file changed/);
+      },
+      60_000,
+    );
+    assert.match(await copy(), /cannot overwrite existing file/);
+  }
+
   it('replaces a clone, after the copy of its manifest is gone, and mounts a volume', async () => {
     await nodes.on('cp2', whileDown('tar -C /var/lib/etcd -cf /share/clone.tar member'));
     await nodes.on('cp1', untilAllServe);
@@ -117,7 +131,7 @@ describe('the advice on real nodes, followed as it is printed', function () {
       `${allHosts} --replace cp1 --yes`,
       refused('Each side has writes that the other lacks.*--confirm=cp1'),
     );
-    await nodes.on('desk', `set +e; cd /root\n${commands[0]}\ntrue`);
+    await copyAsAdvised(commands[0]);
     await repair(`${allHosts} --from /root/cp1-*.tar.gz --yes --confirm cp1`, repaired);
     assert.match(await nodes.on('desk', 'kubectl get namespaces'), /later/);
   });
@@ -243,7 +257,7 @@ describe('the advice on real nodes, followed as it is printed', function () {
       },
       kubeletPatience,
     );
-    await nodes.on('desk', `set +e; cd /root\n${commands[0]}\ntrue`);
+    await copyAsAdvised(commands[0]);
     await repair(`${allHosts} --from /root/cp?-*.tar.gz --yes --confirm cp1`, repaired);
     assert.match(await nodes.on('desk', 'kubectl get namespaces'), /last/);
   });

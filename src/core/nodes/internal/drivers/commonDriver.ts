@@ -197,8 +197,8 @@ export const commonDriver = {
   },
   copyData: ({ node, file, isOnNode }) => {
     const pack = `cd ${shellWord(node.dataDirectory)} && tar -czf - member`;
-    // The archive has all Secrets.
-    return [`(umask 077 && ${isOnNode ? `(${pack})` : runAsRootOn(node, pack)} >${shellWord(file)})`];
+    // The archive has all Secrets, and an earlier one can be the only copy of writes that a leader has overwritten.
+    return [`(umask 077 && set -C && ${isOnNode ? `(${pack})` : runAsRootOn(node, pack)} >${shellWord(file)})`];
   },
   prepare: () => [createWorkFolder],
   provideTools: () => [...linkTools(), requireCondition(hasTools, 'Install etcdctl where only root can change it.')],
