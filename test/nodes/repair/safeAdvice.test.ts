@@ -80,7 +80,7 @@ describe('the advice on real nodes, followed as it is printed', function () {
     await nodes.on('cp2', whileDown('tar -C /var/lib/etcd -cf /share/clone.tar member'));
     await nodes.on('cp1', untilAllServe);
     // A clone that reaches the leader can end the etcd of cp2 at any time, and then there is no quorum for a repair.
-    const peerRule = 'ipproto tcp dport 2380 unreachable';
+    const peerRule = 'dport 2380 unreachable';
     const untilSetAside = 'until ls -d /var/lib/etcd/member.before-*; do sleep 0.2; done';
     await nodes.on(
       'cp3',
