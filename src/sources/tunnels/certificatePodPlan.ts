@@ -102,8 +102,8 @@ export function podManifest({ namespace, node, image, files }: PodPlan, name: st
           image,
           imagePullPolicy: 'IfNotPresent',
           command: ['sleep', String(podLifetimeSeconds)],
-          // A full node would refuse a Pod that requests anything.
-          resources: { requests: { cpu: '0', memory: '0' }, limits: { cpu: '500m', memory: '64Mi' } },
+          // It sets no resources. A full node would refuse a Pod that requests anything. And without them, the kubelet
+          // has nothing to resize, which is where version 1.34.3 can crash (kubernetes/kubernetes#137993).
           securityContext: {
             // Only root can read the key. As its owner, root requires no capability for that.
             runAsUser: 0,

@@ -38,7 +38,10 @@ describe('the certificates of a real node, with kubectl alone', function () {
     );
   });
   beforeEach(() => nodes.on('desk', 'rm -f /tmp/hanging; : >/tmp/verbs'));
-  afterEach('no Pod is left', async () => assert.equal(await nodes.on('desk', `kubectl get ${ourPods} -o name`), ''));
+  afterEach('no Pod is left, and the kubelet has not crashed', async () => {
+    assert.equal(await nodes.on('desk', `kubectl get ${ourPods} -o name`), '');
+    assert.equal(await nodes.on('cp1', 'systemctl show --value -p NRestarts kubelet'), '0\n');
+  });
   after(() => nodes?.stop());
 
   async function expectOutput(commands: string, expected: RegExp): Promise<void> {
@@ -140,6 +143,7 @@ describe('the certificates of a real node, with kubectl alone', function () {
         type: 'File',
       })),
     );
+    assert.deepEqual(spec.containers[0].resources, {});
     const inPod = `kubectl exec -n kube-system ${metadata.name} -- busybox`;
     await expectOutput(`${inPod} cat /proc/1/status`, /CapBnd:\s+0+\n.*NoNewPrivs:\s+1\nSeccomp:\s+2\n/s);
     await expectOutput(`${inPod} touch /new /certificates/keyFile`, /(Read-only file system.*){2}/s);
