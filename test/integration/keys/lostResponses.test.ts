@@ -137,6 +137,19 @@ describe('writes whose response is lost', function () {
     assert.deepEqual(await contents(), []);
   });
 
+  it('a batch of new keys is not sent again either, unless an existing key guards it', async () => {
+    const jobs = ['/job/1', '/job/2'].map(key => ({ key: bytes(key), value: bytes('run'), expectedModRevision: 0n }));
+    proxy.loseResponseTo(hasTwice('/job/1'), { isLost: true });
+    const error = await store.writeTogether(jobs).catch(reason => reason);
+    assert.equal(error.facts?.outcome, 'unknown');
+    assert.deepEqual(await contents(), []);
+
+    const existing = { key: bytes('/one'), value: bytes('2'), expectedModRevision: await put('/one', '1') };
+    proxy.loseResponseTo(hasTwice('/job/1'), { isLost: true });
+    await store.writeTogether([...jobs, existing]);
+    assert.deepEqual(await contents(), ['/job/1=run', '/job/2=run', '/one=2']);
+  });
+
   it('the write of another client in between is neither overwritten nor taken for ours', async () => {
     const expectedModRevision = await put('/one', '1');
     const options = { expectedModRevision, expectedValue: bytes('1') };

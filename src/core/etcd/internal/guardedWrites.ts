@@ -60,8 +60,9 @@ export class GuardedWrites {
           send: () => this.send(writes, options),
           find: () => find(options),
           isDone: ({ revision }) => revision !== undefined,
-          // A new key can be deleted at once, as a lock or an item of a queue is, and would then be created again.
-          canRecur: writes.length === 1 && writes[0]?.expectedModRevision === 0n,
+          // New keys can be deleted at once, as locks or items of a queue are, and would then be created again. With an
+          // existing key among them, the revision that it must have never returns.
+          canRecur: writes.every(({ expectedModRevision }) => expectedModRevision === 0n),
         },
         { ...options, patience: this.patience },
       );
