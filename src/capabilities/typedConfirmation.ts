@@ -15,6 +15,8 @@ export interface ChangeExtent {
   readonly isFromOtherCluster?: boolean;
   /** True if values are restored from a corrupted snapshot. */
   readonly isCorrupted?: boolean;
+  /** A sentence that says how the change reaches further than was probably meant. */
+  readonly overreach?: string | undefined;
 }
 
 export type ChangeTarget = Pick<ConnectionConfiguration, 'name' | 'production' | 'protectionDoubt'>;
@@ -29,6 +31,10 @@ const maxByClick = 10;
 export function textToType(target: ChangeTarget, extent: ChangeExtent = {}): string | undefined {
   const { existingKeys = 0, deletedPrefix, isFromOtherCluster, isCorrupted } = extent;
   const isEverything = deletedPrefix?.length === 0;
+  if (extent.overreach) {
+    // Not the prefix, which a script that deletes many keys confirms in any case.
+    return nameToType(target);
+  }
   if (!mayBeProduction(target) && !isEverything && !isFromOtherCluster && !isCorrupted && existingKeys <= maxByClick) {
     return undefined;
   }
@@ -49,6 +55,9 @@ export function typingPrompt(target: ChangeTarget, extent: ChangeExtent): string
   const { existingKeys = 0, deletedPrefix, isFromOtherCluster, isCorrupted } = extent;
   if (protectionDoubt) {
     return `${describeDoubt(protectionDoubt)} ${l10n.t('Type {0} to confirm.', textToType(target, extent) ?? name)}`;
+  }
+  if (extent.overreach) {
+    return `${extent.overreach} ${l10n.t('Type the name of the connection to confirm.')}`;
   }
   if (isCorrupted) {
     return l10n.t('These keys are from a corrupted snapshot. Type the name of the connection to write them to it.');

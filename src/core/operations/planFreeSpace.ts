@@ -76,8 +76,8 @@ export interface FreeSpacePlan extends Plan {
    * compaction.
    */
   readonly liveBytes?: number;
-  /** True if there is history that a compaction can remove. */
-  readonly hasHistory: boolean;
+  /** True if there is history that a compaction can remove; undefined if that could not be read. */
+  readonly hasHistory: boolean | undefined;
   /** Set if the cluster was never compacted, and has no Kubernetes API server that would do it. */
   readonly lacksCompaction?: true;
   /** How far history will reach back, in milliseconds; absent if unknown, or if the plan does not compact. */
@@ -139,13 +139,14 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
     .slice(0, maxLargest);
   const keptHistory = compactRevision === facts.compaction.value?.currentRevision ? 0 : options.keptHistory;
   const concern = spaceConcern(facts);
+  const history = facts.compaction.value;
   const plan = {
     clusterId,
     members,
     cause: causeOf(space, liveBytes),
     space,
     ...(liveBytes !== undefined && { liveBytes }),
-    hasHistory: (facts.compaction.value?.currentRevision ?? 0n) > (facts.compaction.value?.compactRevision ?? 0n),
+    hasHistory: history && history.currentRevision > history.compactRevision,
     ...(facts.compaction.value?.compactRevision === 0n && !facts.kubernetes && { lacksCompaction: true as const }),
     ...(hashCheck.evaluate(facts, defaultThresholds)?.status === 'critical' && { hasDifferentData: true as const }),
     ...(compactRevision > 0n && keptHistory !== undefined && { keptHistory }),

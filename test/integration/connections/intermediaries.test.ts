@@ -112,7 +112,9 @@ describe('what is between a connection and its members @slow', function () {
         assert.match(await answer(whole, ...command.split(' '), '--yes'), refusal, command);
       }
       assert.match(await answer(team, 'compact', '3'), /the whole cluster, not only the namespace/);
-      assert.match(await answer(team, 'compact', '3', '--yes'), /✓/);
+      const [confirmation = ''] = /--confirm=[\w.:,/-]+/.exec(await answer(team, 'compact', '3', '--yes')) ?? [];
+      await etcd.etcdctl(['get', '/other', '--rev=2']);
+      assert.match(await answer(team, 'compact', '3', '--yes', confirmation), /✓/);
       await assert.rejects(etcd.etcdctl(['get', '/other', '--rev=2']), /compacted/);
     });
   });

@@ -15,7 +15,7 @@ import { quorumView } from '#capabilities/health/members/quorumView';
 import { revisionRows } from '#capabilities/history/timeline/revisionRow';
 import { leftoverView } from '#capabilities/maintenance/leftovers/leftoverView';
 import { freeSpaceView } from '#capabilities/maintenance/operations/freeSpaceView';
-import { differentDataWarnings } from '#capabilities/maintenance/operations/stepTexts';
+import { compactionOverreach, differentDataWarnings } from '#capabilities/maintenance/operations/stepTexts';
 import { spaceView } from '#capabilities/maintenance/space/spaceView';
 import { bytesFromText } from '#core/base/bytes';
 import type { EtcdscopeError } from '#core/base/errors';
@@ -364,7 +364,9 @@ describe('a situation from a public report', function () {
       assert.ok(isWarning);
 
       const warning = /compacting removes the history that shows what happened/;
-      assert.match(differentDataWarnings(planOf(facts, [{ kind: 'compact', revision: 21n }])).join(), warning);
+      const compaction = planOf(facts, [{ kind: 'compact', revision: 21n }]);
+      assert.match(differentDataWarnings(compaction).join(), warning);
+      assert.match(compactionOverreach(compaction) ?? '', /members hold different data/);
       const { verdict } = await freeSpaceOf(store);
       assert.deepEqual([verdict.level, verdict.sentence], ['bad', 'The members hold different data']);
       assert.match(verdict.detail ?? '', warning);

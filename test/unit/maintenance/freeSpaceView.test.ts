@@ -70,6 +70,36 @@ describe('a plan to free space in words', () => {
     assert.match(`${sentence} ${detail}`, /frees nothing, because it keeps the recent history.*run .*compact.* first/i);
   });
 
+  it('says that there is nothing to free only if it knows that there is no history', () => {
+    const sizes = { databaseSize: BigInt(73 * mebibyte), databaseSizeInUse: BigInt(73 * mebibyte) };
+    const sample = { resource: '/app/', count: 2000, sampled: 32, sampledBytes: mebibyte };
+    const histories = {
+      recent: { value: { currentRevision: 5000n, compactRevision: 4000n, lastCompactionAt: takenAt - 60_000 } },
+      unknown: { problem: timeout },
+      none: { value: { currentRevision: 5000n, compactRevision: 5000n } },
+    };
+    const quotas = [100, 1000].map(size => metricsFacts(1n, { quota: size * mebibyte }));
+    for (const [history, compaction] of Object.entries(histories)) {
+      for (const metrics of [...quotas, { problem: timeout }]) {
+        for (const size of [{}, { isAtLeast: true as const }]) {
+          const report = view({
+            members: [member(1n, { status: statusFacts(1n, sizes), metrics })],
+            compaction,
+            otherPrefixes: { value: [{ ...sample, estimatedBytes: 50 * mebibyte, ...size }] },
+          });
+          const text = markdownOfReport(report);
+          assert.equal(/nothing to free/i.test(text), history === 'none', text);
+          assert.equal(/run .*compact.* first/i.test(text), history !== 'none', text);
+          assert.doesNotMatch(text, /Free space first/);
+          assert.equal(
+            report.actions?.some(({ id }) => id === 'keepHistory'),
+            history === 'recent',
+          );
+        }
+      }
+    }
+  });
+
   it('never advises to delete keys because of an estimate', () => {
     const full = members.map(({ id }) => {
       const sizes = { databaseSize: BigInt(99 * mebibyte), databaseSizeInUse: BigInt(99 * mebibyte) };

@@ -24,7 +24,7 @@ import {
 import type { ClusterSource } from '../../source';
 import { textToType, typingPrompt } from '../../typedConfirmation';
 import type { OperationState } from './operationView';
-import { stepSentence, stepView } from './stepTexts';
+import { compactionOverreach, stepSentence, stepView } from './stepTexts';
 
 /** The texts of one kind of operation. */
 export interface OperationTexts<P extends Plan, Own extends Button = never> {
@@ -79,6 +79,7 @@ export async function changeOfPlan<P extends Plan, Own extends Button>(
   }
   const paragraphs = [[verdict.detail], [warning], notice].filter(text => text.some(Boolean)).map(text => ({ text }));
   const finding = { level: verdict.level, title: verdict.sentence, items: [], paragraphs, commands: [] };
+  const extent = { overreach: compactionOverreach(plan) };
   return {
     plannedAt,
     view,
@@ -87,8 +88,8 @@ export async function changeOfPlan<P extends Plan, Own extends Button>(
     confirmLabel,
     consequences: [{ title: l10n.t('Summary'), findings: [finding] }, ...sections],
     summary: summary ?? listSteps(plan, warning),
-    mustType: textToType(configuration),
-    typingPrompt: typingPrompt(configuration, {}),
+    mustType: textToType(configuration, extent),
+    typingPrompt: typingPrompt(configuration, extent),
     apply: async context => {
       // Connecting again can take long, so the age is checked afterwards.
       const writer = await context.writer(source);

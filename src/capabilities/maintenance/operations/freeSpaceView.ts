@@ -78,6 +78,7 @@ function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
     return concernVerdict(plan.concern, estimate, `${estimate.sentence}. ${estimate.detail}`);
   }
   if (use < roomyQuotaUse) {
+    const nothing = l10n.t('There is nothing to free either.');
     const details = presentItems([
       freed < noticeable ? undefined : l10n.t('The plan would free about {amount}.', { amount }),
       l10n.t('It removes history, and each member pauses for a moment.'),
@@ -89,7 +90,7 @@ function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
           use < 0.01
             ? l10n.t('Not needed: less than 1% of the quota is used')
             : l10n.t('Not needed: {share} of the quota is used', { share: shareText(use, textLanguage) }),
-        detail: plan.steps.length === 0 ? l10n.t('There is nothing to free either.') : details.join(' '),
+        detail: plan.steps.length === 0 ? (keptHistoryText(plan) ?? nothing) : details.join(' '),
       },
       estimate,
     );
@@ -104,12 +105,13 @@ function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdic
   if (!isMeasured(plan)) {
     return { level: 'information', sentence: describeMinimumFreed(plan, freed), detail: cause };
   }
-  if (keepsLargeHistory(plan)) {
-    return {
-      level: 'information',
-      sentence: l10n.t('The plan frees nothing, because it keeps the recent history'),
-      detail: `${cause} ${l10n.t('To remove the recent history too, run {0} first.', nameCommand('compact'))}`,
-    };
+  const kept = keptHistoryText(plan);
+  const detail = presentItems([cause, kept]).join(' ');
+  if (plan.steps.length === 0 && kept) {
+    const sentence = plan.hasHistory
+      ? l10n.t('The plan frees nothing, because it keeps the recent history')
+      : l10n.t('The plan frees nothing, because the history could not be checked');
+    return { level: 'information', sentence, detail };
   }
   if (plan.steps.length === 0) {
     return goodIfSeen(
@@ -128,13 +130,18 @@ function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdic
       plan.space.length === 1
         ? l10n.t('About {amount} can be freed', { amount })
         : l10n.t('About {amount} can be freed on all members together', { amount }),
-    detail: cause,
+    detail,
   };
 }
 
-/** Returns true if the plan has no steps, although the history that it keeps can be most of a database. */
-function keepsLargeHistory({ steps, hasHistory, cause }: FreeSpacePlan): boolean {
-  return steps.length === 0 && hasHistory && (cause === 'oldRevisions' || cause === 'unknown');
+/** Returns how to free the history that a plan leaves untouched; undefined if it compacts, or if there is none. */
+function keptHistoryText({ steps, hasHistory }: FreeSpacePlan): string | undefined {
+  if (hasHistory === false || steps.some(({ kind }) => kind === 'compact')) {
+    return undefined;
+  }
+  return hasHistory
+    ? l10n.t('To remove the recent history too, run {0} first.', nameCommand('compact'))
+    : l10n.t('If there are old revisions, run {0} first to remove them.', nameCommand('compact'));
 }
 
 function describeMinimumFreed(plan: FreeSpacePlan, freed: number): string {
@@ -215,6 +222,10 @@ function fullVerdict(plan: FreeSpacePlan, estimate: string): ReportView['verdict
         : l10n.t('The plan frees old revisions, but perhaps not enough. To free more, keep less history.');
     return { level: 'bad', sentence, detail: `${advice}${pause}` };
   }
+  const kept = keptHistoryText(plan);
+  if (kept) {
+    return { level: 'bad', sentence, detail: `${kept}${pause}` };
+  }
   return {
     level: 'bad',
     sentence: l10n.t('Out of space, and there are no old revisions to free'),
@@ -234,13 +245,15 @@ function causeText({ cause, hasHistory }: FreeSpacePlan): string {
     freePages: l10n.t('Most of the largest database is free pages.'),
     oldRevisions: l10n.t('Most of the largest database is old revisions.'),
     unknown: l10n.t('How much of the databases is old revisions is unknown until they are compacted.'),
-    liveData: hasHistory
-      ? l10n.t('Most of the largest database seems to be current data. Its size after a compaction shows how much.')
-      : l10n.t(
-          'Most of the largest database is current data. To free more, delete keys that are not needed, or raise the quota.',
-        ),
+    liveData:
+      hasHistory !== false
+        ? l10n.t('Most of the largest database seems to be current data. Its size after a compaction shows how much.')
+        : l10n.t(
+            'Most of the largest database is current data. To free more, delete keys that are not needed, or raise the quota.',
+          ),
   };
-  return texts[cause];
+  // Without old revisions, whatever is in use is current data.
+  return texts[cause === 'unknown' && hasHistory === false ? 'liveData' : cause];
 }
 
 function obstacleText({ reason, member }: PlanObstacle, plan: FreeSpacePlan) {
@@ -344,7 +357,7 @@ function resultVerdict(plan: FreeSpacePlan, report: PlanReport): ReportView['ver
     );
   }
   const advice =
-    plan.keptHistory === 0 || !plan.hasHistory
+    plan.keptHistory === 0 || plan.hasHistory === false
       ? l10n.t(
           'The largest database still takes {0} of its quota. Delete keys that are not needed, or raise the quota.',
           shareText(use, textLanguage),
@@ -428,16 +441,18 @@ function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
       isNumber: true,
     },
   ]);
+  const introduction = plan.steps.some(({ kind }) => kind === 'compact')
+    ? l10n.t('These are current keys. Free space first: old revisions often take more.')
+    : l10n.t('These are current keys.');
+  const advice = l10n.t(
+    'To delete keys that are not needed, use **Delete Prefix…**, which lists them first. Delete Kubernetes objects with `kubectl` as long as it works, because it respects their finalizers.',
+  );
   return plan.largest.length === 0 || isAlarmOnly(plan)
     ? []
     : [
         {
           title: l10n.t('Largest Prefixes'),
-          text: prose(
-            l10n.t(
-              'These are current keys. Free space first: old revisions often take more. To delete keys that are not needed, use **Delete Prefix…**, which lists them first. Delete Kubernetes objects with `kubectl` as long as it works, because it respects their finalizers.',
-            ),
-          ),
+          text: prose(`${introduction} ${advice}`),
           table,
         },
       ];
@@ -448,10 +463,11 @@ function actionsOf(plan: FreeSpacePlan): readonly ReportAction<ChangeButton | Fr
   if (obstacles.some(({ reason }) => reason === 'quotaUnknown')) {
     return [{ id: 'enterQuota', label: l10n.t('Enter Quota…'), isPrimary: true }];
   }
+  const keepHistory = { id: 'keepHistory', label: l10n.t('Keep History…') } as const;
   if (steps.length === 0) {
-    return [];
+    return hasHistory && obstacles.length === 0 ? [keepHistory] : [];
   }
   const label = isAlarmOnly(plan) ? l10n.t('Disarm Alarm…') : l10n.t('Free Space…');
   const run = { id: 'run', label, isPrimary: isNeeded(plan) } as const;
-  return hasHistory ? [{ id: 'keepHistory', label: l10n.t('Keep History…') }, run] : [run];
+  return hasHistory ? [keepHistory, run] : [run];
 }

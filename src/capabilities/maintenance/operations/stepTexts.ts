@@ -226,6 +226,17 @@ export function differentDataWarnings({ hasDifferentData, steps }: Plan): readon
     : [];
 }
 
+/** Returns why the compaction of a plan removes history that somebody still needs; undefined if nothing shows that. */
+export function compactionOverreach({ hasDifferentData, exceedsNamespace, steps }: Plan): string | undefined {
+  if (!steps.some(({ kind }) => kind === 'compact')) {
+    return undefined;
+  }
+  if (hasDifferentData) {
+    return l10n.t('This removes the history that shows why the members hold different data.');
+  }
+  return exceedsNamespace && l10n.t('This also removes the history outside the namespace of the gRPC proxy.');
+}
+
 /** Returns what to know before a plan is confirmed. */
 export function planWarnings(plan: Plan): readonly string[] {
   const names = plan.members.filter(({ isAbsent }) => isAbsent).map(({ id }) => memberName(id, plan));

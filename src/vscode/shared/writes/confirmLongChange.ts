@@ -29,10 +29,8 @@ export async function confirmLongChange<Progress>(
 ): Promise<ConfirmedRun<Progress> | undefined> {
   // Planning requires no write access, and the connection can have been marked as production since.
   const { configuration } = connectionId === undefined ? {} : await clusterToMaintain(services, connectionId);
-  const typing = configuration && {
-    mustType: textToType(configuration),
-    typingPrompt: typingPrompt(configuration, {}),
-  };
+  const mustType = configuration && textToType(configuration);
+  const typing = configuration && mustType ? { mustType, typingPrompt: typingPrompt(configuration, {}) } : {};
   const intro = configuration ? [connectionLine(configuration), ...change.summary] : change.summary;
   const start = await askToApply(services, { ...change, ...typing, consequences: [] }, { intro });
   if (!start) {
