@@ -4,7 +4,6 @@
 
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { HeldStates } from '#core/keyspace/heldStates';
-import type { KeyCache } from '#core/keyspace/keyCache';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import { ReadableKeyspace, WritableKeys } from '#core/keyspace/readableKeyspace';
 import type { BackupMoment } from '#core/snapshot/backupParts';
@@ -33,8 +32,6 @@ interface CommonSource {
    * The same revisions can mean different writes after that, so compare them only within one generation.
    */
   readonly generation?: number | undefined;
-  /** What earlier runs have read of this source. Only a front end that stays connected has it. */
-  readonly kept?: KeyCache | undefined;
   /** Present if the keys are those of a text file. Their revisions then mean nothing. */
   readonly dump?: DumpOrigin;
 }
@@ -124,9 +121,7 @@ function whole(wholeReader: KeyspaceReader): Pick<Source, 'wholeReader' | 'etcdP
 
 /** Returns the source as it was at a revision, or the source itself for undefined. */
 export function sourceAt<Kind extends Source>(source: Kind, revision: bigint | undefined): Kind {
-  return revision === undefined
-    ? source
-    : { ...source, reader: readerAtRevision(source.reader, revision), revision, kept: undefined };
+  return revision === undefined ? source : { ...source, reader: readerAtRevision(source.reader, revision), revision };
 }
 
 /** Returns the cluster whose current keys a source reads; undefined for a file and for an earlier revision. */

@@ -77,7 +77,6 @@ export { whatChanged } from './inspection/whatChanged';
 export type { DifferenceKind, KeyDifference, KeyNumbers } from './keyspace/compareKeyspaces';
 export { type CompareOptions, type CompareProgress, compareKeyspaces } from './keyspace/compareKeyspaces';
 export { countKeys } from './keyspace/countKeys';
-export { KeyCache } from './keyspace/keyCache';
 export { keyFromPath, pathFromKey } from './keyspace/keyPath';
 export type { KeyspaceReader, KeyWriter } from './keyspace/keyspaceReader';
 export { keyText } from './keyspace/keyText';

@@ -82,11 +82,11 @@ for (const series of ['0.17', '0.13'] as const) {
     });
 
     it('has its keys kept for a search', async () => {
-      const { keys: kept } = new KeyCache();
+      const kept = new KeyCache();
       for (const prefix of ['/x/a', '', '/many/', '']) {
         const found: (string | undefined)[] = [];
         for await (const { page } of readCached(store, kept, [prefixRange(bytes(prefix))])) {
-          found.push(...page.keys().map(({ key }) => text(key)));
+          found.push(...page.keys().map(key => text(key)));
         }
         const { keyValues } = await expected.range(prefixRange(bytes(prefix)));
         assert.deepEqual(

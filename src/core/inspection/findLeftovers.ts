@@ -5,14 +5,14 @@ import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isApiNamedIn, unavailableApis } from '../kubernetes/apiServices';
 import { registryPrefixes } from '../kubernetes/registryPath';
 import type { InspectionReadOptions } from './inspect';
-import { inspectSummaries, type SummaryCollector, type SummaryOptions } from './internal/inspectSummaries';
+import { inspectSummaries, type SummaryCollector } from './internal/inspectSummaries';
 import { deletionBlockers } from './internal/leftovers/deletionBlockers';
 import { LeftoverCollector } from './internal/leftovers/leftoverCollector';
 import { leftoversTask, summarizeObject } from './internal/leftovers/objectFacts';
 import type { Leftover, LeftoverReason, LeftoverReport } from './leftoverReport';
 import { orderTask } from './valueTask';
 
-export interface LeftoverOptions extends Omit<SummaryOptions, 'prefixes'> {
+export interface LeftoverOptions extends Omit<InspectionReadOptions, 'prefixes'> {
   /** The prefixes of the API servers, without a trailing slash. Defaults to the usual ones. */
   readonly registries?: readonly string[];
   /**
@@ -46,7 +46,7 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
     }
   };
   const order = orderTask(leftoversTask, undefined);
-  const all = { name: 'leftovers', takesAnyOrder: true, summarize: summarizeObject, order, add };
+  const all = { takesAnyOrder: true, summarize: summarizeObject, order, add };
   const inspection = await inspectSummaries(reader, all, { ...readOptions, decrypt, prefixes });
   const results = await Promise.all(collectors.map(collector => collector.result(time)));
   const encrypted = results.map(result => result.encrypted).filter(({ count }) => count > 0);

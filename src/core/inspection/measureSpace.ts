@@ -5,7 +5,6 @@ import { mapAtOnce } from '../base/concurrency';
 import { throwUnless } from '../base/errors';
 import { prefixRange } from '../base/keyRange';
 import type { KeyValue, RangeRequest } from '../base/keyValue';
-import type { CachedSummary } from '../keyspace/cachedPage';
 import type { Delimiters } from '../keyspace/delimiters';
 import { delimitersFrom } from '../keyspace/delimiters';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
@@ -18,7 +17,7 @@ import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import { describeRegistryKey } from '../kubernetes/registryPath';
 import { writeOrigin } from '../kubernetes/writeOrigin';
 import type { Inspection, InspectionReadOptions } from './inspect';
-import type { SummaryCollector, SummaryOptions } from './internal/inspectSummaries';
+import type { SummaryCollector, ValueSummary } from './internal/inspectSummaries';
 import { inspectSummaries } from './internal/inspectSummaries';
 import { SpaceTree } from './internal/spaceTree';
 import type { PrefixTotals, SpaceArea, SpaceTotals } from './spaceTotals';
@@ -65,7 +64,7 @@ class Ranking {
   }
 }
 
-export interface SpaceOptions extends SummaryOptions {
+export interface SpaceOptions extends InspectionReadOptions {
   /** Separates the levels of keys; `/` by default. Spaces separate several delimiters. */
   readonly delimiter?: string;
 }
@@ -128,7 +127,6 @@ export async function measureSpace(reader: KeyspaceReader, options: SpaceOptions
 }
 
 class SpaceCollector implements SummaryCollector {
-  readonly name = 'space';
   readonly tree: SpaceTree;
   private readonly largest = new Ranking(maxRanked, ({ bytes }) => bytes);
   // A key that was only created says nothing.
@@ -148,11 +146,11 @@ class SpaceCollector implements SummaryCollector {
     this.tree = new SpaceTree(delimiters);
   }
 
-  summarize({ value, version }: KeyValue, plaintext: Uint8Array | undefined): CachedSummary {
+  summarize({ value, version }: KeyValue, plaintext: Uint8Array | undefined): ValueSummary {
     return { numbers: [value.length, Number(version), plaintext ? managedFieldsSize(plaintext) : 0], text: '' };
   }
 
-  add(key: Uint8Array, { numbers }: CachedSummary): void {
+  add(key: Uint8Array, { numbers }: ValueSummary): void {
     const size = { key, bytes: key.length + (numbers[0] as number), writes: numbers[1] as number, past: 0 };
     if (!this.takesAnyOrder) {
       this.tree.add(size);

@@ -2,7 +2,6 @@
 
 import { BoundedMap, groupBy } from '../base/collections';
 import type { KeyValue } from '../base/keyValue';
-import type { CachedSummary } from '../keyspace/cachedPage';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { decodeValue } from '../kubernetes/decodeValue';
@@ -11,8 +10,8 @@ import { listAt, objectAt, objectsAt } from '../kubernetes/json';
 import { describeStoredKey } from '../kubernetes/registryObjects';
 import type { EtcdPrefixes, RegistryKey } from '../kubernetes/registryPath';
 import { describeRegistryKey, resourceNameOf } from '../kubernetes/registryPath';
-import type { Inspection } from './inspect';
-import type { SummaryCollector, SummaryOptions } from './internal/inspectSummaries';
+import type { Inspection, InspectionReadOptions } from './inspect';
+import type { SummaryCollector, ValueSummary } from './internal/inspectSummaries';
 import { inspectSummaries } from './internal/inspectSummaries';
 import { isDirectlyIn } from './internal/isDirectlyIn';
 import type { StoredType } from './internal/versions/storedType';
@@ -62,7 +61,7 @@ export interface StoredVersions extends Inspection {
   readonly customResources: readonly CustomResourceVersions[];
 }
 
-export interface StoredVersionsOptions extends SummaryOptions {
+export interface StoredVersionsOptions extends InspectionReadOptions {
   /** The Kubernetes release to check for, such as `1.37`. */
   readonly release: string;
 }
@@ -130,13 +129,12 @@ const otherResources = 'other resources';
 
 /** The text of a summary, as JSON. Empty if the value has no readable type. */
 type ValueFacts = StoredType & { readonly definition?: Omit<Definition, 'key'> };
-const locked: CachedSummary = { numbers: [1], text: '' };
-const compressed: CachedSummary = { numbers: [2], text: '' };
-const withoutType: CachedSummary = { numbers: [0], text: '' };
+const locked: ValueSummary = { numbers: [1], text: '' };
+const compressed: ValueSummary = { numbers: [2], text: '' };
+const withoutType: ValueSummary = { numbers: [0], text: '' };
 
 /** Counts objects by resource and API version. Keeps no values. */
 class VersionCollector implements SummaryCollector {
-  readonly name = 'versions';
   readonly takesAnyOrder = true;
   private readonly resources = new BoundedMap<ResourceTally>(maxResources, newTally, otherResources);
 
@@ -149,7 +147,7 @@ class VersionCollector implements SummaryCollector {
 
   constructor(private readonly etcdPrefixes: EtcdPrefixes) {}
 
-  summarize({ key }: KeyValue, plaintext: Uint8Array | undefined): CachedSummary {
+  summarize({ key }: KeyValue, plaintext: Uint8Array | undefined): ValueSummary {
     if (plaintext && isCompressedObject(plaintext)) {
       return compressed;
     }
@@ -167,7 +165,7 @@ class VersionCollector implements SummaryCollector {
     return this.lastSummary.summary;
   }
 
-  add(key: Uint8Array, { numbers, text }: CachedSummary): void {
+  add(key: Uint8Array, { numbers, text }: ValueSummary): void {
     const directory = this.directoryOf(key);
     if (directory === undefined) {
       return;
@@ -249,7 +247,7 @@ class VersionCollector implements SummaryCollector {
   }
 }
 
-function summaryOf(facts: ValueFacts): CachedSummary {
+function summaryOf(facts: ValueFacts): ValueSummary {
   return { ...withoutType, text: JSON.stringify(facts) };
 }
 

@@ -79,10 +79,9 @@ export async function* mapValuePages<Page extends Pick<ValuesPage, 'keyValues' |
 }
 
 /** Must be closed. */
-export class ValueMapper<Result> {
+class ValueMapper<Result> {
   private readonly threads: ValueThread<Result>[] = [];
   private readonly maxThreads = Math.min(maxThreads, usableProcessors() - 1);
-  private seen = 0;
 
   constructor(private readonly work: ValueWork<Result>) {}
 
@@ -100,27 +99,11 @@ export class ValueMapper<Result> {
   }
 
   /**
-   * Returns the results for some values, for a caller that does not know how many will follow.
-   * @throws as {@link mapValuePages}.
-   */
-  async map(keyValues: readonly KeyValue[]): Promise<readonly Result[]> {
-    this.seen += keyValues.length;
-    this.expect(this.seen);
-    const batches: PendingBatch<Result>[] = [];
-    for (const values of batchesOf(keyValues, batchLimits)) {
-      // The caller waits for all of them, so this thread takes an equal share.
-      const isOwn = batches.length % (this.threads.length + 1) === this.threads.length;
-      batches.push(await this.start(values, isOwn));
-    }
-    return (await Promise.all(batches.map(({ results }) => results))).flat(1) as Result[];
-  }
-
-  /**
    * Resolves when the values are no longer needed. The calling thread does the work itself if no other has room for it.
    */
-  async start(values: readonly KeyValue[], isOwn = false): Promise<PendingBatch<Result>> {
+  async start(values: readonly KeyValue[]): Promise<PendingBatch<Result>> {
     const keys = values.map(({ key }) => key);
-    const thread = isOwn ? undefined : this.findIdlestThread();
+    const thread = this.findIdlestThread();
     const sent = thread ? values.filter(canBeSent) : [];
     if (!thread || sent.length === 0) {
       return { keys, results: Promise.resolve(await this.summarizeHere(values)), isSettled: true };

@@ -1,29 +1,11 @@
 /**
- * One page of keys in the cache, with what inspections have learned from their values.
+ * One page of keys in the cache.
  *
  * Stores the keys of a span compactly: their common directory once, and the rest of all keys in one array.
  */
 import { firstNotBefore } from '../base/collections';
 import { spellingsOf } from './keyPattern';
 import type { Span } from './spans';
-
-/**
- * What an inspection has learned from a value. It is cached instead of the value, so it must contain nothing secret.
- */
-export interface CachedSummary {
-  /** Numbers such as sizes. Every summary of a collector must have the same number of entries. */
-  readonly numbers: readonly number[];
-  /**
-   * A text, which is stored once per page. It must not be a slice of a longer string, which V8 would keep in memory.
-   */
-  readonly text: string;
-}
-
-export interface CachedKey {
-  readonly key: Uint8Array;
-  /** Absent if only keys are cached. */
-  readonly summary?: CachedSummary | undefined;
-}
 
 /** Lines that each end with a line break, and the end offset of each line. */
 interface Lines<Content> {
@@ -55,30 +37,19 @@ export class CachedPage {
   private readonly rests: Lines<Buffer>;
   /** The rests as they are displayed, in lowercase; undefined if no key needs escapes. */
   private readonly displayed: Lines<string> | undefined;
-  private readonly texts: readonly string[];
-  /** The summaries by column: first the index of each text, then one column for each number. */
-  private readonly columns: readonly (Uint16Array | Float64Array)[];
 
   /** @param keys All keys of the span, in key order. They are copied. */
   constructor(
     readonly span: Span,
-    keys: readonly CachedKey[],
+    keys: readonly Uint8Array[],
   ) {
-    this.directory = commonDirectory(keys[0]?.key, keys.at(-1)?.key);
+    this.directory = commonDirectory(keys[0], keys.at(-1));
     const { isPlain, ...rests } = restsOf(keys, this.omitted);
     this.rests = rests;
     this.displayed = isPlain ? undefined : displayedRests(keys, this.omitted);
-    const texts = new Map<string, number>();
-    const indexOf = (text: string) => texts.get(text) ?? texts.set(text, texts.size).size - 1;
-    const summaries = keys[0]?.summary ? keys.map(({ summary }) => summary as CachedSummary) : [];
-    const numbers = (summaries[0]?.numbers ?? []).map((_, at) => summaries.map(each => each.numbers[at] as number));
-    this.columns = summaries.length > 0 ? [summaries.map(({ text }) => indexOf(text)), ...numbers].map(columnOf) : [];
-    this.texts = [...texts.keys()];
-    const arrays = [this.directory, span.key, span.rangeEnd, rests.content, rests.ends, ...this.columns];
-    this.bytes =
-      ownBytes +
-      arrays.reduce((sum, array) => sum + array.byteLength, 0) +
-      [...this.texts, this.displayed?.content ?? ''].reduce((sum, text) => sum + 2 * text.length + 32, 0);
+    const arrays = [this.directory, span.key, span.rangeEnd, rests.content, rests.ends];
+    const displayedBytes = 2 * (this.displayed?.content.length ?? 0);
+    this.bytes = ownBytes + displayedBytes + arrays.reduce((sum, array) => sum + array.byteLength, 0);
   }
 
   get count(): number {
@@ -99,11 +70,11 @@ export class CachedPage {
   }
 
   /** Returns all keys. They share one buffer. */
-  keys(): readonly CachedKey[] {
+  keys(): readonly Uint8Array[] {
     const { directory, omitted, count } = this;
     const { content, ends } = this.rests;
     const memory = new Uint8Array(content.length + omitted * count);
-    const keys: CachedKey[] = [];
+    const keys: Uint8Array[] = [];
     for (let index = 0, from = 0, to = 0; index < count; index++, from++) {
       const start = to;
       for (let at = 0; at < omitted; at++) {
@@ -112,7 +83,7 @@ export class CachedPage {
       for (const end = (ends[index] as number) - 1; from < end; ) {
         memory[to++] = content[from++] as number;
       }
-      keys.push({ key: new Uint8Array(memory.buffer, start, to - start), summary: this.summaryAt(index) });
+      keys.push(new Uint8Array(memory.buffer, start, to - start));
     }
     return keys;
   }
@@ -147,15 +118,6 @@ export class CachedPage {
       }
     }
   }
-
-  private summaryAt(index: number): CachedSummary | undefined {
-    const { columns } = this;
-    const numbers: number[] = [];
-    for (let at = 1; at < columns.length; at++) {
-      numbers.push(columns[at]?.[index] as number);
-    }
-    return columns[0] && { numbers, text: this.texts[columns[0][index] as number] as string };
-  }
 }
 
 /**
@@ -176,12 +138,12 @@ function commonDirectory(first: Uint8Array = new Uint8Array(0), last: Uint8Array
   return new Uint8Array(first.subarray(0, end));
 }
 
-function restsOf(keys: readonly CachedKey[], omitted: number): Lines<Buffer> & { readonly isPlain: boolean } {
-  const content = Buffer.alloc(keys.reduce((sum, { key }) => sum + key.length - omitted + 1, 0));
+function restsOf(keys: readonly Uint8Array[], omitted: number): Lines<Buffer> & { readonly isPlain: boolean } {
+  const content = Buffer.alloc(keys.reduce((sum, key) => sum + key.length - omitted + 1, 0));
   const ends = new Uint32Array(keys.length);
   let isPlain = true;
   for (let index = 0, to = 0; index < keys.length; index++) {
-    const { key } = keys[index] as CachedKey;
+    const key = keys[index] as Uint8Array;
     for (let at = omitted; at < key.length; at++) {
       const byte = key[at] as number;
       isPlain &&= byte >= 0x20 && byte < 0x7f && byte !== backslash;
@@ -193,16 +155,12 @@ function restsOf(keys: readonly CachedKey[], omitted: number): Lines<Buffer> & {
   return { content, ends, isPlain };
 }
 
-function displayedRests(keys: readonly CachedKey[], omitted: number): Lines<string> {
-  const lines = keys.map(({ key }) => `${spellingsOf(key.subarray(omitted)).join(' ').toLowerCase()}\n`);
+function displayedRests(keys: readonly Uint8Array[], omitted: number): Lines<string> {
+  const lines = keys.map(key => `${spellingsOf(key.subarray(omitted)).join(' ').toLowerCase()}\n`);
   let end = 0;
   const ends = Uint32Array.from(lines, line => {
     end += line.length;
     return end;
   });
   return { content: lines.join(''), ends };
-}
-
-function columnOf(numbers: readonly number[]): Uint16Array | Float64Array {
-  return numbers.every(number => number === (number & 0xffff)) ? new Uint16Array(numbers) : new Float64Array(numbers);
 }

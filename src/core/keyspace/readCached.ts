@@ -7,11 +7,10 @@ import { hasCode, throwIfAborted } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import { isInRange, nextKey, reachesRangeEnd } from '../base/keyRange';
 import type { CallOptions } from '../base/keyValue';
-import type { CachedKey } from './cachedPage';
 import { CachedPage } from './cachedPage';
 import type { PageContext } from './internal/cache/updatePage';
-import { readCachedKeys, updatePage } from './internal/cache/updatePage';
-import type { CachedReading, DatedPage, Summarizer } from './keyCache';
+import { updatePage } from './internal/cache/updatePage';
+import type { DatedPage, KeyCache } from './keyCache';
 import { spanAfter } from './keyCache';
 import type { KeyspaceReader } from './keyspaceReader';
 import type { Span } from './spans';
@@ -20,7 +19,6 @@ import type { ValuesPage } from './walkValues';
 import { walkSpans } from './walkValues';
 
 export interface ReadCachedOptions extends CallOptions {
-  readonly summarizer?: Summarizer;
   /**
    * A time in milliseconds since 1970. Pages that were read since then are used without a request. By default, all
    * pages are updated.
@@ -28,18 +26,11 @@ export interface ReadCachedOptions extends CallOptions {
   readonly freshSince?: number;
 }
 
-export interface CachedProgress extends DatedPage, Pick<ValuesPage, 'walked' | 'total' | 'moves'> {
-  /** The keys of the page, if they are already decoded. */
-  readonly keys?: readonly CachedKey[];
-}
+export interface CachedProgress extends DatedPage, Pick<ValuesPage, 'walked' | 'total' | 'moves'> {}
 
-/**
- * A page ends at the first of these limits. Values count although they are not cached, because etcd reads them to find
- * those that have changed.
- */
+/** A page ends at the first of these limits. */
 const maxKeys = 1000;
 const maxKeyBytes = 256 * 1024;
-const maxValueBytes = 2 * 1024 * 1024;
 /** The number of pages that are counted in one transaction, which takes etcd 10 to 40 ms. */
 const maxPagesCounted = 50;
 /** With two calls, the server can read one page while the other response is being transferred. */
@@ -55,7 +46,7 @@ const maxRetriesWithoutProgress = 3;
  */
 export async function* readCached(
   reader: KeyspaceReader,
-  kept: CachedReading,
+  kept: KeyCache,
   spans: readonly Span[],
   options: ReadCachedOptions = {},
 ): AsyncGenerator<CachedProgress, void, undefined> {
@@ -96,11 +87,11 @@ export function clipPageToSpan(page: CachedPage, span: Span): CachedPage {
   if (compareBytes(page.span.key, span.key) >= 0 && reachesRangeEnd(span.rangeEnd, page.span.rangeEnd)) {
     return page;
   }
-  const keys = page.keys().filter(({ key }) => isInRange(key, span));
+  const keys = page.keys().filter(key => isInRange(key, span));
   return new CachedPage(clipSpansToRange([page.span], span)[0] as Span, keys);
 }
 
-interface Step extends DatedPage, Pick<CachedProgress, 'keys'> {
+interface Step extends DatedPage {
   /** The number of keys that follow in the same gap; undefined for a page from the cache. */
   readonly unread?: number;
 }
@@ -111,7 +102,7 @@ class RevisionRead {
 
   constructor(
     private readonly reader: KeyspaceReader,
-    private readonly kept: CachedReading,
+    private readonly kept: KeyCache,
     private readonly options: ReadCachedOptions,
   ) {}
 
@@ -135,11 +126,11 @@ class RevisionRead {
 
   private async context({ key }: Span): Promise<PageContext & Pick<DatedPage, 'readAt'>> {
     if (!this.current) {
-      const { signal, summarizer } = this.options;
+      const { signal } = this.options;
       const readAt = Date.now();
       // This asks for a range, because a reader refuses a single key that the user may not read.
       const { revision } = await this.reader.range({ key, rangeEnd: nextKey(key), countOnly: true }, { signal });
-      this.current = { reader: this.reader, revision, readAt, signal, summarizer };
+      this.current = { reader: this.reader, revision, readAt, signal };
     }
     return this.current;
   }
@@ -174,32 +165,24 @@ class RevisionRead {
   }
 
   private async *readGap(gap: Span): AsyncGenerator<Step> {
-    const { reader, revision, readAt, signal, summarizer } = await this.context(gap);
-    let draft = { key: gap.key, keys: [] as CachedKey[], keyBytes: 0, valueBytes: 0, isCacheable: true };
+    const { reader, revision, readAt, signal } = await this.context(gap);
+    let draft = { key: gap.key, keys: [] as Uint8Array[], keyBytes: 0 };
     let unread = 0;
     const finish = (rangeEnd: Uint8Array): Step => {
-      const { key, keys, isCacheable } = draft;
-      const page = new CachedPage({ key, rangeEnd }, keys);
-      if (isCacheable) {
-        this.kept.put({ page, revision, readAt });
-      } else {
-        this.kept.drop(page.span);
-      }
-      draft = { key: rangeEnd, keys: [], keyBytes: 0, valueBytes: 0, isCacheable: true };
-      return { page, keys, revision, readAt, unread };
+      const page = new CachedPage({ key: draft.key, rangeEnd }, draft.keys);
+      this.kept.put({ page, revision, readAt });
+      draft = { key: rangeEnd, keys: [], keyBytes: 0 };
+      return { page, revision, readAt, unread };
     };
-    const walk = { revision, signal, keysOnly: !summarizer, wholePages: true, sharesMemory: true, freesValues: true };
+    const walk = { revision, signal, keysOnly: true, wholePages: true, sharesMemory: true, freesValues: true };
     for await (const { keyValues, walked, total } of walkSpans(reader, [gap], walk)) {
-      const keys = await readCachedKeys(keyValues, summarizer);
-      unread = total - walked + keys.length;
-      for (const [index, { key, value }] of keyValues.entries()) {
-        if (draft.keys.length >= maxKeys || draft.keyBytes >= maxKeyBytes || draft.valueBytes >= maxValueBytes) {
+      unread = total - walked + keyValues.length;
+      for (const { key } of keyValues) {
+        if (draft.keys.length >= maxKeys || draft.keyBytes >= maxKeyBytes) {
           yield finish(new Uint8Array(key));
         }
-        draft.keys.push(keys[index] as CachedKey);
+        draft.keys.push(key);
         draft.keyBytes += key.length;
-        draft.valueBytes += value.length;
-        draft.isCacheable &&= summarizer?.isCacheable(value) ?? true;
         unread--;
       }
     }

@@ -12,10 +12,11 @@ import { type CommandId, commands } from '#manifest/commands';
 import { about } from '#report/buttons';
 import { shownKey } from '#report/keyInput';
 import { shortened } from '#report/messageText';
+import { shownSource } from '../shared/connections/connectedSource';
 import { isLive, isReadOnly } from '../shared/connections/connection';
 import { pickConnection } from '../shared/dialogs/chooseConnection';
 import { showQuickPick } from '../shared/dialogs/dialogs';
-import { capabilityPage, inspectedKeyspace } from '../shared/panels/capabilityPage';
+import { capabilityPage } from '../shared/panels/capabilityPage';
 import { runInWindow } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
@@ -67,7 +68,7 @@ async function chooseEarlier(services: Services, connectionId: string): Promise<
     return undefined;
   }
   const { id, name } = other.configuration;
-  const source = await inspectedKeyspace(services, id);
+  const source = await shownSource(services.connections, id);
   const input = { delimiter: delimiterOf(other.configuration) };
   const { result } = await runInWindow(services, spaceCapability, source, input, {
     title: progressTitle(shortened(name)),

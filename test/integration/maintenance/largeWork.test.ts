@@ -13,7 +13,6 @@ import { hasReliableProgress } from '#core/etcd/internal/watch/watchStream';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { findLeftovers } from '#core/inspection/findLeftovers';
 import { whatChanged } from '#core/inspection/whatChanged';
-import { KeyCache } from '#core/keyspace/keyCache';
 import { openSnapshot } from '#core/snapshot/openSnapshot';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
 import { type DigestTiming, openFileSource } from '#sources/openFileSource';
@@ -86,7 +85,6 @@ describe('a large cluster @slow', function () {
 
   const works: Readonly<Record<string, () => Promise<unknown>>> = {
     'leftovers of the cluster': () => findLeftovers(live),
-    'leftovers of the cluster, with a cache': () => findLeftovers(live, { kept: new KeyCache() }),
     'leftovers of the file': () => findLeftovers(file),
     'Pods of the cluster': () => readPods(live, '/registry/pods/'),
     'Pods of the file': () => readPods(file, '/registry/pods/'),

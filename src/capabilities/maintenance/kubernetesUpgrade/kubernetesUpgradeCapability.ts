@@ -35,13 +35,13 @@ export const kubernetesUpgradeCapability: Capability<
     ),
   }),
   run: async (source, { release }, context) => {
-    const { configuration, reader, kept } = source;
+    const { configuration, reader } = source;
     const { name } = configuration;
     const store = currentStore(source);
     const { found: registries, isComplete } = await findRegistries(reader);
     const current = await nodeRelease(reader, registries);
     const prefixes = registries.map(registry => bytesFromText(`${registry}/`));
-    const stored = await storedVersions(reader, { ...readOptions(context), kept, release, prefixes });
+    const stored = await storedVersions(reader, { ...readOptions(context), release, prefixes });
     const unchecked = stored.resources.reduce((sum, { unknown }) => sum + unknown.count, 0);
     if (unchecked > 0) {
       context.completeness?.omit(l10n.t('Not checked: {count} objects.', { count: numberText(unchecked) }));

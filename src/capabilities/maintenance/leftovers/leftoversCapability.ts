@@ -17,11 +17,11 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck, 
   skipsDigest: true,
   input: inputOf({}),
   run: async (source, _input, context) => {
-    const { configuration, reader, kept } = source;
+    const { configuration, reader } = source;
     const { name } = configuration;
     const store = currentStore(source);
     const { found: registries, isComplete } = await findRegistries(reader);
-    const options = { ...readOptions(context), registries, kept, ...(store && { time: Date.now() }) };
+    const options = { ...readOptions(context), registries, ...(store && { time: Date.now() }) };
     const report = await findLeftoversIn(source, context.atRest, options);
     if (report.encrypted.count > 0) {
       context.completeness?.omit(uncheckedText(report.encrypted.count));

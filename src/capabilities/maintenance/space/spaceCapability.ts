@@ -33,11 +33,11 @@ export const spaceCapability: Capability<
   skipsDigest: true,
   input: inputOf({ delimiter: delimiterField() }),
   run: async (source, { delimiter = '/' }, context) => {
-    const { configuration, reader, kept } = source;
+    const { configuration, reader } = source;
     const { name } = configuration;
     const store = currentStore(source);
     const [report, facts] = await Promise.all([
-      measureSpace(reader, { ...readOptions(context), kept, delimiter }),
+      measureSpace(reader, { ...readOptions(context), delimiter }),
       store &&
         (store.isKine ? collectKineFacts : collectFacts)(store, {
           skipsHandshakes: true,

@@ -1,7 +1,7 @@
 import { yieldIfDue } from '#core/base/eventLoop';
 import { prefixRange } from '#core/base/keyRange';
 import type { CachedPage } from '#core/keyspace/cachedPage';
-import type { CachedReading } from '#core/keyspace/keyCache';
+import type { KeyCache } from '#core/keyspace/keyCache';
 import { clipPageToSpan } from '#core/keyspace/readCached';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { type KeyMatch, type KeyQuery, keyQuery } from './keyQuery';
@@ -70,7 +70,7 @@ export class RankedKeys {
    * Searches the cached keys below a prefix, regardless of their age, without a request.
    * @returns When the oldest of them was read, in milliseconds since 1970; undefined if none is cached.
    */
-  async addCached(kept: CachedReading, prefix: Uint8Array, signal?: AbortSignal): Promise<number | undefined> {
+  async addCached(kept: KeyCache, prefix: Uint8Array, signal?: AbortSignal): Promise<number | undefined> {
     const span = prefixRange(prefix);
     let oldest: number | undefined;
     for (const { page, readAt } of kept.pagesIn(span)) {

@@ -8,7 +8,7 @@ import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
  */
 const kept = new WeakMap<KeyspaceReader, KeyCache>();
 
-/** Returns the cache that searches and inspections of a reader share. */
+/** Returns the cache that the searches of a reader share. */
 export function keyCacheOf(reader: KeyspaceReader): KeyCache {
   return getOrCreate(kept, reader, () => new KeyCache());
 }

@@ -12,7 +12,7 @@ import { DisposableStore } from '#core/base/disposable';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted, throwUnless } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import { cachedReader } from '#core/keyspace/cachedReader';
-import type { CachedReading } from '#core/keyspace/keyCache';
+import type { KeyCache } from '#core/keyspace/keyCache';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { isReadable } from '#core/keyspace/readableKeyspace';
@@ -312,7 +312,7 @@ class KeyPicker {
     isFull: boolean,
   ): AsyncGenerator<Found> {
     const { reader } = await this.currentKeyspace();
-    const kept = keyCacheOf(reader).keys;
+    const kept = keyCacheOf(reader);
     const complete = async (from: KeyspaceReader) =>
       completes ? listCompletions(from, text, delimiterOf(this.configuration), signal) : undefined;
     const span = prefixRange(prefixFromInput(text));
@@ -344,7 +344,7 @@ class KeyPicker {
   /** Yields the progress of the search, and returns its result. */
   private async *searchStore(
     reader: KeyspaceReader,
-    kept: CachedReading,
+    kept: KeyCache,
     text: string,
     earlier: RankedKeys,
     { completions, readAt }: Found,

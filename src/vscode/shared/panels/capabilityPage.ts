@@ -1,12 +1,11 @@
 import type { Answer } from '#capabilities/answer';
 import type { Capability } from '#capabilities/capability';
 import type { SavedSubject } from '#capabilities/health/shared/savedResults';
-import { currentStore, type Source } from '#capabilities/source';
+import type { Source } from '#capabilities/source';
 import type { Button } from '#report/buttons';
 import { isCluster } from '#report/connectionConfiguration';
 import { shortened } from '#report/messageText';
 import { connectedCluster, shownSource } from '../connections/connectedSource';
-import { keyCacheOf } from '../connections/keyCacheOf';
 import { chooseConnection } from '../dialogs/chooseConnection';
 import { runInWindow } from '../runInWindow';
 import type { Services } from '../services';
@@ -52,7 +51,7 @@ export function capabilityPage<Input, Result, Own extends Button>(
   const open = (connectionId: string): Promise<Source> =>
     needs === 'cluster'
       ? connectedCluster(services.connections, connectionId)
-      : inspectedKeyspace(services, connectionId);
+      : shownSource(services.connections, connectionId);
 
   async function run(source: Source, input: Input): Promise<Answer<Input, Result, Own>> {
     const { configuration, revision } = source;
@@ -90,17 +89,4 @@ export function capabilityPage<Input, Result, Own extends Button>(
         show: result => change(answer.with(result)),
       }),
   };
-}
-
-/**
- * Returns the source that the tree shows, with what earlier inspections have read. Connects if necessary, and throws
- * the errors of connecting.
- */
-export async function inspectedKeyspace(
-  services: Pick<Services, 'connections'>,
-  connectionId: string,
-): Promise<Source> {
-  const source = await shownSource(services.connections, connectionId);
-  // kine gets no cache: it cannot omit unchanged keys, and a connection does not notice when its database is restored.
-  return currentStore(source)?.isKine === false ? { ...source, kept: keyCacheOf(source.reader) } : source;
 }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import type { KeyValue } from '#core/base/keyValue';
 import { useProcessors } from '#core/base/processors';
+import type { ValueSummary } from '#core/inspection/internal/inspectSummaries';
 import { leftoversTask, summarizeObject } from '#core/inspection/internal/leftovers/objectFacts';
 import { mapValuePages, minKeysOfThread } from '#core/inspection/valueMapper';
 import { orderTask, type TaskOrder } from '#core/inspection/valueTask';
-import type { CachedSummary } from '#core/keyspace/cachedPage';
 import { storedKeys } from '#test/support/kubernetesA';
 
 describe('the values of a large walk', () => {
@@ -15,7 +15,7 @@ describe('the values of a large walk', () => {
   before(() => useProcessors(3));
   after(() => useProcessors(undefined));
 
-  async function mapAll(order: TaskOrder<CachedSummary>) {
+  async function mapAll(order: TaskOrder<ValueSummary>) {
     let ownValues = 0;
     async function* pages() {
       yield { keyValues, total: 2 * minKeysOfThread };
@@ -24,7 +24,7 @@ describe('the values of a large walk', () => {
       ownValues++;
       return summarize(stored);
     };
-    const results: CachedSummary[] = [];
+    const results: ValueSummary[] = [];
     for await (const batch of mapValuePages(pages(), { summarize: counting, order })) {
       results.push(...batch.results);
     }

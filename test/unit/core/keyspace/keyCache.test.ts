@@ -5,7 +5,7 @@ import { bytesFromText, compareBytes, concatBytes, emptyBytes, hexFromBytes } fr
 import { prefixRange } from '#core/base/keyRange';
 import { CachedPage } from '#core/keyspace/cachedPage';
 import { cachedReader } from '#core/keyspace/cachedReader';
-import { type CachedReading, KeyCache } from '#core/keyspace/keyCache';
+import { KeyCache } from '#core/keyspace/keyCache';
 import { keyText } from '#core/keyspace/keyText';
 import { listLevel } from '#core/keyspace/listLevel';
 import { type ReadCachedOptions, readCached } from '#core/keyspace/readCached';
@@ -20,7 +20,7 @@ const numbered = (count: number, name: (number: string) => string) =>
 
 async function read(
   reader: MemoryReader,
-  kept: CachedReading,
+  kept: KeyCache,
   {
     prefix = '',
     max = Number.POSITIVE_INFINITY,
@@ -29,7 +29,7 @@ async function read(
 ): Promise<string[]> {
   const texts: string[] = [];
   for await (const { page } of readCached(reader, kept, [prefixRange(bytesFromText(prefix))], options)) {
-    if (texts.push(...page.keys().map(({ key }) => keyText(key))) >= max) {
+    if (texts.push(...page.keys().map(key => keyText(key))) >= max) {
       break;
     }
   }
@@ -53,7 +53,7 @@ describe('kept keys', () => {
     const anyKey = () =>
       `/${'abc'[random.below(3)]}/${random.below(3)}/${random.below(10) === 0 ? 'é\n' : ''}${random.below(2000)}`;
     const reader = new MemoryReader(Array.from({ length: 6000 }, anyKey));
-    const { keys: kept } = new KeyCache();
+    const kept = new KeyCache();
     for (let round = 0; round < 25; round++) {
       const written = Array.from({ length: [0, 1, 30, 2500][random.below(4)] as number }, (): KeyChange => [anyKey()]);
       let revision = reader.put(...written);
@@ -70,7 +70,7 @@ describe('kept keys', () => {
 
   it('are only counted if nothing was written, and cost no call while they count as fresh', async () => {
     const reader = new MemoryReader(numbered(5000, number => `/app/${number}`));
-    const { keys: kept } = new KeyCache();
+    const kept = new KeyCache();
     await read(reader, kept);
     const { calls } = reader.work;
     assert.equal((await read(reader, kept)).length, 5000);
@@ -81,7 +81,7 @@ describe('kept keys', () => {
 
   it('are not sent again, except for the page that has lost a key', async () => {
     const reader = new MemoryReader(numbered(5000, number => `/app/${number}`));
-    const { keys: kept } = new KeyCache();
+    const kept = new KeyCache();
     await read(reader, kept);
     reader.put(['/app/000001'], ['/app/002500x']);
     assert.equal(await keysSent(reader, () => read(reader, kept)), 2);
@@ -94,7 +94,7 @@ describe('kept keys', () => {
 
   it('never ask for the changes in a range that has grown large', async () => {
     const reader = new MemoryReader(['/a', '/z']);
-    const { keys: kept } = new KeyCache();
+    const kept = new KeyCache();
     await read(reader, kept);
     reader.put(...numbered(3000, number => `/m/${number}`).map((key): KeyChange => [key]));
     const range = reader.range.bind(reader);
@@ -107,7 +107,7 @@ describe('kept keys', () => {
 
   it('continue at a later revision if theirs is compacted during a read', async () => {
     const reader = new MemoryReader(numbered(5000, number => `/app/${number}`));
-    const { keys: kept } = new KeyCache();
+    const kept = new KeyCache();
     await read(reader, kept, { max: 2000 });
     reader.put(['/app/000001']);
     const at = reader.work.calls + 3;
@@ -115,15 +115,12 @@ describe('kept keys', () => {
     assert.deepEqual(await read(reader, kept), await stored(reader));
   });
 
-  it('stay within their memory, for which other readings give way, and are complete anyway', async () => {
+  it('stay within their memory, and are complete anyway', async () => {
     const reader = new MemoryReader(numbered(10_000, number => `/app/${number}`));
-    const readings = new KeyCache(50_000);
-    const other = readings.named('other');
-    await read(reader, other, { max: 1 });
-    assert.equal(other.count, 1000);
+    const kept = new KeyCache(50_000);
     for (const _ of [1, 2]) {
-      assert.deepEqual(await read(reader, readings.keys), await stored(reader));
-      assert.deepEqual([other.count, readings.keys.count, readings.keys.covers(everything)], [0, 3000, false]);
+      assert.deepEqual(await read(reader, kept), await stored(reader));
+      assert.deepEqual([kept.count, kept.covers(everything)], [3000, false]);
     }
   });
 
@@ -132,7 +129,7 @@ describe('kept keys', () => {
       ...storedKeys().map(({ key }) => key),
       ...numbered(3000, number => `/app/${number}/a`),
     ]);
-    const { keys: kept } = new KeyCache();
+    const kept = new KeyCache();
     await read(reader, kept);
     assert.ok(kept.covers(everything));
     for (const prefix of ['', '/', '/app/0015', '/registry/', '/registry/pods/', '/registry/se', '/z'].map(
@@ -164,12 +161,7 @@ describe('a search of kept keys', () => {
     const pages: CachedPage[] = [];
     for (let from = 0, size = 0; from < keys.length; from += size) {
       size = 1 + random.below(12);
-      pages.push(
-        new CachedPage(
-          everything,
-          keys.slice(from, from + size).map(key => ({ key })),
-        ),
-      );
+      pages.push(new CachedPage(everything, keys.slice(from, from + size)));
     }
     const words = [
       'po',
@@ -232,7 +224,7 @@ describe('a search of kept keys', () => {
       ...numbered(8000, number => `/registry/pods/team-${number.slice(0, 3)}/web-${number}`),
       '/registry/minions/worker',
     ]);
-    const { keys: kept } = new KeyCache();
+    const kept = new KeyCache();
     await read(reader, kept);
     for (const [text, first, count, maxCompared] of [
       ['web-007777', '/registry/pods/team-007/web-007777', 2, 2],

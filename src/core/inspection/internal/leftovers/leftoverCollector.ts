@@ -2,7 +2,6 @@ import { emptyBytes, latin1FromBytes, textFromBytes } from '../../../base/bytes'
 import { BoundedMap, getOrCreate } from '../../../base/collections';
 import { yieldIfDue } from '../../../base/eventLoop';
 import type { ProviderCheck } from '../../../encryption/keyCandidates';
-import type { CachedSummary } from '../../../keyspace/cachedPage';
 import { timeAt } from '../../../kubernetes/json';
 import { isBuiltInGroup } from '../../../kubernetes/manifests';
 import { groupOfApiVersion } from '../../../kubernetes/objectKinds';
@@ -15,6 +14,7 @@ import type {
   LeftoverReport,
   TerminatingNamespace,
 } from '../../leftoverReport';
+import type { ValueSummary } from '../inspectSummaries';
 import { isDirectlyIn } from '../isDirectlyIn';
 import { IntegerSet } from './integerSet';
 import { maxOwners, type ObjectDetails, type Owner, traits } from './objectFacts';
@@ -113,7 +113,7 @@ export class LeftoverCollector {
   ) {}
 
   /** @param summary from `summarizeObject`. */
-  add(key: Uint8Array, { numbers, text }: CachedSummary): void {
+  add(key: Uint8Array, { numbers, text }: ValueSummary): void {
     const place = this.placeOf(key);
     if (place === undefined || place.isInternal) {
       return;

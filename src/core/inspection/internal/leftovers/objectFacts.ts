@@ -3,7 +3,6 @@
 import { hexDigit } from '../../../base/bytes';
 import type { KeyValue } from '../../../base/keyValue';
 import { nearRequestLimit } from '../../../health/thresholds';
-import type { CachedSummary } from '../../../keyspace/cachedPage';
 import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
 import { isNonKubernetesValue } from '../../../kubernetes/corruptedValue';
 import type { DecodedValue } from '../../../kubernetes/decodedValue';
@@ -25,6 +24,7 @@ import {
 import { largestField } from '../../../kubernetes/largestField';
 import { addressesOfService } from '../../../kubernetes/serviceAddresses';
 import type { ValueTask } from '../../valueTask';
+import type { ValueSummary } from '../inspectSummaries';
 
 const maxTexts = 10;
 const maxVersions = 100;
@@ -104,7 +104,7 @@ export function summarizeObject(
   { value, lease }: Pick<KeyValue, 'value' | 'lease'>,
   plaintext: Uint8Array | undefined,
   decode = decodePartly,
-): CachedSummary {
+): ValueSummary {
   if (!plaintext) {
     return { numbers: [traits.locked, 0, 0], text: '' };
   }
@@ -133,7 +133,7 @@ export function summarizeObject(
   };
 }
 
-export const leftoversTask: ValueTask<undefined, CachedSummary> = {
+export const leftoversTask: ValueTask<undefined, ValueSummary> = {
   name: 'leftovers',
   prepare: () => stored => summarizeObject(stored, stored.value),
 };

@@ -1,9 +1,8 @@
 import { compareBytes, equalBytes } from '../../../base/bytes';
 import { firstNotBefore } from '../../../base/collections';
 import { throwUnless } from '../../../base/errors';
-import type { KeyValue } from '../../../base/keyValue';
-import { type CachedKey, CachedPage } from '../../cachedPage';
-import type { DatedPage, Summarizer } from '../../keyCache';
+import { CachedPage } from '../../cachedPage';
+import type { DatedPage } from '../../keyCache';
 import type { KeyspaceReader } from '../../keyspaceReader';
 import { checkOrder, checkSameCount } from '../countedRead';
 
@@ -11,8 +10,6 @@ export interface PageContext {
   readonly reader: KeyspaceReader;
   readonly revision: bigint;
   readonly signal: AbortSignal | undefined;
-  /** Absent if only keys are cached. */
-  readonly summarizer: Summarizer | undefined;
 }
 
 /**
@@ -32,34 +29,26 @@ export async function updatePage(
   { page, revision: before }: DatedPage,
   count: number,
 ): Promise<CachedPage | undefined> {
-  const { summarizer, revision } = context;
+  const { revision } = context;
   // A page can be from a later revision, if another read was faster.
   if (count > maxKeysUpdated || before > revision) {
     return undefined;
   }
   const changed = before === revision ? [] : await read(context, page, count, before + 1n);
-  if (!changed || changed.some(({ value }) => summarizer?.isCacheable(value) === false)) {
+  if (!changed) {
     return undefined;
   }
   if (changed.length === 0 && count === page.count) {
     return page;
   }
-  let keys = merged(page.keys(), await readCachedKeys(changed, summarizer));
+  let keys = merged(page.keys(), changed);
   if (keys.length > count) {
     // Some keys were deleted. etcd does not report which, so the page is compared with the existing keys.
-    const existing = await read({ ...context, summarizer: undefined }, page, count);
+    const existing = await read(context, page, count);
     keys = existing ? common(keys, existing) : [];
   }
   // The counts differ if the user may read more keys than before.
   return keys.length === count ? new CachedPage(page.span, keys) : undefined;
-}
-
-export async function readCachedKeys(
-  keyValues: readonly KeyValue[],
-  summarizer: Summarizer | undefined,
-): Promise<readonly CachedKey[]> {
-  const summaries = await summarizer?.summarize(keyValues);
-  return keyValues.map(({ key }, index) => ({ key, summary: summaries?.[index] }));
 }
 
 /**
@@ -67,20 +56,20 @@ export async function readCachedKeys(
  * large.
  */
 async function read(
-  { reader, revision, signal, summarizer }: PageContext,
+  { reader, revision, signal }: PageContext,
   { span }: CachedPage,
   count: number,
   minModRevision?: bigint,
-): Promise<readonly KeyValue[] | undefined> {
+): Promise<readonly Uint8Array[] | undefined> {
   if (count === 0) {
     return [];
   }
   try {
-    const request = { ...span, limit: count, revision, minModRevision, keysOnly: !summarizer, sharesMemory: true };
+    const request = { ...span, limit: count, revision, minModRevision, keysOnly: true, sharesMemory: true };
     const result = await reader.range(request, { signal });
     checkSameCount(result, count);
     checkOrder(result.keyValues, span);
-    return result.keyValues;
+    return result.keyValues.map(({ key }) => key);
   } catch (error) {
     throwUnless(error, 'message.tooLarge');
     return undefined;
@@ -88,18 +77,14 @@ async function read(
 }
 
 /** Merges written keys into the former ones. Both lists are in key order. */
-function merged(former: readonly CachedKey[], written: readonly CachedKey[]): readonly CachedKey[] {
-  const keys: CachedKey[] = [];
+function merged(former: readonly Uint8Array[], written: readonly Uint8Array[]): readonly Uint8Array[] {
+  const keys: Uint8Array[] = [];
   let at = 0;
   for (const each of written) {
-    const end = firstNotBefore(
-      index => compareBytes((former[index] as CachedKey).key, each.key) < 0,
-      former.length,
-      at,
-    );
+    const end = firstNotBefore(index => compareBytes(former[index] as Uint8Array, each) < 0, former.length, at);
     keys.push(...former.slice(at, end), each);
     const same = former[end];
-    at = same && equalBytes(same.key, each.key) ? end + 1 : end;
+    at = same && equalBytes(same, each) ? end + 1 : end;
   }
   return keys.concat(former.slice(at));
 }
@@ -108,11 +93,11 @@ function merged(former: readonly CachedKey[], written: readonly CachedKey[]): re
  * Returns the keys that still exist. The result ends early at an existing key that is not among `keys`, which the
  * caller detects by the count.
  */
-function common(keys: readonly CachedKey[], existing: readonly KeyValue[]): readonly CachedKey[] {
+function common(keys: readonly Uint8Array[], existing: readonly Uint8Array[]): readonly Uint8Array[] {
   let at = 0;
-  return keys.filter(({ key }) => {
+  return keys.filter(key => {
     const next = existing[at];
-    const exists = next !== undefined && equalBytes(key, next.key);
+    const exists = next !== undefined && equalBytes(key, next);
     at += exists ? 1 : 0;
     return exists;
   });
