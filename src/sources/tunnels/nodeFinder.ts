@@ -86,7 +86,9 @@ function belongsTo(
 ): boolean {
   const own = posix.dirname(client?.certificateFile.slice(root.length) ?? '');
   const folders = certificateFolders ?? [own];
-  return folders.some(each => [each, root + each].some(start => tls?.caFile?.startsWith(`${start}/`)));
+  // Any user of the host can start a process with these flags, and `..` would lead to a CA of that user.
+  const caFile = posix.normalize(tls?.caFile ?? '');
+  return folders.some(each => [each, root + each].some(start => caFile.startsWith(`${start}/`)));
 }
 
 /**

@@ -426,6 +426,19 @@ describe('a cluster behind ssh', function () {
       );
     });
 
+    it('does not take an API server for that of the distribution if its CA is outside of the usual folder', async () => {
+      const pki = '/etc/kubernetes/pki';
+      const root = await rootWith(`${pki}/etcd/healthcheck-client.crt`);
+      await mkdir(`${root}/proc/1`, { recursive: true });
+      const systemsWith = async (caFile: string) => {
+        const words = ['kube-apiserver', `--etcd-servers=${endpoints[0]}`, `--etcd-cafile=${caFile}`];
+        await writeFile(`${root}/proc/1/cmdline`, words.join('\0'));
+        return (await findOnHost('node', programs, signal, root)).map(({ system }) => system);
+      };
+      assert.deepEqual(await systemsWith(`${pki}/etcd/ca.crt`), ['kube-apiserver']);
+      assert.deepEqual(await systemsWith(`${pki}/../../../tmp/ca.crt`), ['kube-apiserver', 'kubeadm']);
+    });
+
     it('knows where each distribution has its certificates', async () => {
       const node = hostname().split('.')[0];
       const pair = (path: string) => [`${path}.crt`, `${path}.key`];
