@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { Limiter } from '#core/base/concurrency';
+import { marksServerQuestions } from './askpassProgram';
 import { maxQuestionLength } from './helperScripts';
 
 export interface SshQuestion {
@@ -34,8 +35,15 @@ export const oneQuestion = new Limiter(1);
 /**
  * Answers the questions of one ssh process. Returns the variables by which the askpass program finds this process.
  * @param folder A folder that only the user can access.
+ * @param environment The variables with which ssh is started.
  */
-export async function serveQuestions(folder: string, host: string, asking: Asking, onDeclined: () => void) {
+export async function serveQuestions(
+  folder: string,
+  host: string,
+  asking: Asking,
+  environment: NodeJS.ProcessEnv,
+  onDeclined: () => void,
+) {
   const path = process.platform === 'win32' ? `\\\\.\\pipe\\etcdscope-${randomUUID()}` : join(folder, 'questions');
   // Every user can list the named pipes of Windows. Only a program that ssh has started knows the token.
   const token = randomUUID();
@@ -53,7 +61,9 @@ export async function serveQuestions(folder: string, host: string, asking: Askin
       answer = await asking.ask({ host, kind, text }, signal);
       answer = answer !== undefined && kind === 'confirmation' ? 'yes' : answer;
     }
-    if (answer !== undefined && isReusable) {
+    // No server may ever get a passphrase. With an old ssh, a server could ask for a remembered one, unseen by the user.
+    const canBeImitated = /passphrase/i.test(text) && !(await marksServerQuestions(folder, environment));
+    if (answer !== undefined && isReusable && !canBeImitated) {
       asking.answers.set(name, answer);
       given.set(name, answer);
     }

@@ -27,16 +27,36 @@ export async function findAskpassKind(folder: string, env: NodeJS.ProcessEnv): P
   if (process.platform !== 'win32') {
     return 'script';
   }
+  const { release, isForWindows } = await readSshVersion(folder, env);
+  // SSH_ASKPASS_REQUIRE exists since 8.4. Windows 10 comes with 8.1.
+  if (release < 804) {
+    return 'none';
+  }
+  return isForWindows ? 'commandLine' : 'script';
+}
+
+/**
+ * Returns true if the installed ssh begins the questions of a server with `(user@host)`, so that a server cannot imitate
+ * a question of ssh itself (since OpenSSH 8.5, bz#3224).
+ * @param folder As for {@link findAskpassKind}.
+ */
+export async function marksServerQuestions(folder: string, env: NodeJS.ProcessEnv): Promise<boolean> {
+  return (await readSshVersion(folder, env)).release >= 805;
+}
+
+interface SshVersion {
+  /** 805 for OpenSSH 8.5; 0 if it is unknown. */
+  readonly release: number;
+  readonly isForWindows: boolean;
+}
+
+async function readSshVersion(folder: string, env: NodeJS.ProcessEnv): Promise<SshVersion> {
   const options = { cwd: folder, env, timeout: maxVersionWait, windowsHide: true };
   const version = await new Promise<string>(resolve =>
     execFile('ssh', ['-V'], options, (_, __, text) => resolve(text)),
   );
-  const [, build, major, minor] = /OpenSSH_(for_Windows_)?(\d+)\.(\d+)/.exec(version) ?? [];
-  // SSH_ASKPASS_REQUIRE exists since 8.4. Windows 10 comes with 8.1.
-  if (!(Number(major) > 8 || (Number(major) === 8 && Number(minor) >= 4))) {
-    return 'none';
-  }
-  return build ? 'commandLine' : 'script';
+  const [, build, major = 0, minor = 0] = /OpenSSH_(for_Windows_)?(\d+)\.(\d+)/.exec(version) ?? [];
+  return { release: 100 * Number(major) + Number(minor), isForWindows: build !== undefined };
 }
 
 /** Writes the program to a private folder. Returns the variables with which ssh uses it. */

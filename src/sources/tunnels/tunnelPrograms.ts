@@ -156,7 +156,7 @@ async function prepareQuestions(
     return { isImpossible: true };
   }
   const variables = await writeAskpass(folder, kind);
-  const server = await serveQuestions(folder, target, asking, onDeclined);
+  const server = await serveQuestions(folder, target, asking, environment, onDeclined);
   return { environment: { ...variables, ...server.environment }, close: server.close };
 }
 
