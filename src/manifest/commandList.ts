@@ -340,6 +340,16 @@ export const commandList = {
     palette: [isAmong(context.managedDocuments)],
     menus: [editorTitle('navigation@1', isAmong(context.managedDocuments))],
   },
+  revealValues: {
+    title: 'Reveal Values',
+    palette: [isAmong(context.hiddenDocuments)],
+    menus: [editorTitle('1_open@3', isAmong(context.hiddenDocuments))],
+  },
+  hideValues: {
+    title: 'Hide Values',
+    palette: [isAmong(context.revealedDocuments)],
+    menus: [editorTitle('1_open@3', isAmong(context.revealedDocuments))],
+  },
   showDecodedData: {
     title: 'Show Decoded Data',
     icon: 'unlock',

@@ -69,7 +69,7 @@ describe('the main tasks on a Kubernetes that is busy and far away, from an empt
     await openRow(treeRow(page, 'plain-opaque'));
     await waitForEditorText(page, 'kind: Secret');
     await waitForActiveTab(page, 'plain-opaque');
-    await waitForEditorText(page, 'password: UzNjcjN0LXBsYWluIQ==');
+    await waitForEditorText(page, 'password: (hidden by etcdscope');
     await page.getByRole('button', { name: /YAML/ }).waitFor();
     await pictures('secret');
   });

@@ -4,21 +4,25 @@ import { lastApplied } from '#core/kubernetes/shownValue';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
 import { storedKeys } from '#test/support/kubernetesA';
+import { backupsBeside } from '#test/support/vscode/backups';
 import { assertAccessible } from './support/accessibility';
-import { activeEditor, waitForActiveTab, waitForEditorText } from './support/editor';
-import { useWorkbench } from './support/journey';
 import {
-  dialogText,
-  notificationTexts,
-  pressDialogButton,
-  pressNotificationButton,
-  waitForNotification,
-} from './support/messages';
+  activeEditor,
+  editorText,
+  replaceLine,
+  save,
+  waitForActiveTab,
+  waitForDirty,
+  waitForEditorText,
+} from './support/editor';
+import { useWorkbench } from './support/journey';
+import { dialogText, pressDialogButton } from './support/messages';
 import { panelPage, waitForFit } from './support/panel';
 import { enterText, runCommand } from './support/quickInput';
 import { openViewContainer, revealRow } from './support/tree';
 
 const password = 'S3cr3t-plain!';
+const appliedKey = '/registry/secrets/shop/applied';
 
 describe('the data of a Secret beside the chat', function () {
   this.timeout(120_000);
@@ -43,8 +47,7 @@ describe('the data of a Secret beside the chat', function () {
   }));
   /** What the chat adds to the next prompt. Without a selection, it only suggests the active file. */
   const attached = () => workbench().page.locator('.chat-attached-context-attachment:not(.disabled)');
-  const chatNotices = async () =>
-    (await notificationTexts(workbench().page)).filter(text => text.includes("VS Code's chat can add text"));
+  const lens = (text: string) => workbench().page.locator('.codelens-decoration a').filter({ hasText: text });
   const openSecret = async (name: string) => {
     const { page } = workbench();
     await runCommand(page, 'etcd: Search Keys…');
@@ -53,14 +56,20 @@ describe('the data of a Secret beside the chat', function () {
     await page.locator('.part.statusbar').getByText('etcd Secret (YAML)').waitFor();
   };
 
-  it('explains that the chat reads editors, when the first Secret opens', async () => {
+  it('opens with placeholders, and shows the values at one click', async () => {
     const { page, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
     await revealRow(page, ['lab']);
     await openSecret('plain-opaque');
-    await waitForNotification(page, /VS Code's chat can add text/);
-    assert.equal((await chatNotices()).length, 1);
-    await screenshot('chat notice');
+    await waitForEditorText(page, 'password: (hidden by etcdscope');
+    await lens('Reveal Values').waitFor();
+    await screenshot('hidden values');
+    await lens('Reveal Values').click();
+    await waitForEditorText(page, `password: ${Buffer.from(password).toString('base64')}`);
+    await lens('Hide Values').waitFor();
+    await screenshot('revealed values');
+    await lens('Hide Values').click();
+    await waitForEditorText(page, 'password: (hidden by etcdscope');
   });
 
   it('shows the decoded data in a panel, whose selection the chat does not read', async () => {
@@ -137,20 +146,13 @@ describe('the data of a Secret beside the chat', function () {
     }
   });
 
-  it('turns the context of the chat off at a click, and does not explain it again', async () => {
+  it('has a page that passes the checks of all pages', async () => {
     const { page, checkPage } = workbench();
-    assert.equal((await chatNotices()).length, 1);
-    const notice = page.locator('.notification-list-item').filter({ hasText: "VS Code's chat" });
-    await pressNotificationButton(notice, 'Turn Off Automatic Context');
-    await openSecret('shop-tls');
-    await activeEditor(page).getByText('kind', { exact: true }).dblclick();
-    await page.locator('.chat-attached-context-attachment').first().waitFor({ state: 'detached' });
     await runCommand(page, 'View: Toggle Secondary Side Bar Visibility');
     await page.getByRole('tab', { name: /^plain-opaque \(decoded\)/ }).click();
     await panelPage(page).getByRole('button', { name: 'Reveal password' }).click();
     await panelPage(page).getByRole('region', { name: 'password' }).waitFor();
     await checkPage('secret data');
-    assert.deepEqual(await chatNotices(), []);
   });
 
   it('opens one value in an editor when it is asked to, after a notice', async () => {
@@ -163,17 +165,48 @@ describe('the data of a Secret beside the chat', function () {
     await screenshot('entry of a secret');
   });
 
-  it('covers the plaintext that kubectl apply leaves in an annotation', async () => {
+  it('hides the plaintext that kubectl apply leaves in an annotation', async () => {
+    const { page } = workbench();
     const annotations = { [lastApplied]: '{"kind":"Secret","stringData":{"a":"madeup"}}\n' };
-    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'applied', namespace: 'shop', annotations } };
-    await etcd.etcdctl(['put', '/registry/secrets/shop/applied', JSON.stringify(secret)]);
+    const metadata = { name: 'applied', namespace: 'shop', annotations };
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata, data: { kept: 'a2VwdA==', typed: 'b2xk' } };
+    await etcd.etcdctl(['put', appliedKey, JSON.stringify(secret)]);
     await openSecret('applied');
-    const text = workbench().page.locator('.view-line').getByText('madeup');
-    await eventually('the cover', async () =>
-      assert.equal(
-        await text.evaluate(node => node.ownerDocument.defaultView.getComputedStyle(node).color),
-        'rgba(0, 0, 0, 0)',
-      ),
-    );
+    await waitForEditorText(page, /last-applied-configuration: \(hidden/);
+    assert.doesNotMatch(await editorText(page), /madeup/);
+  });
+
+  /** Types a value, reloads the window, and saves the text that VS Code has restored. Returns the stored object. */
+  const saveAfterReload = async (typed: string) => {
+    const { page, folder } = workbench();
+    await replaceLine(page, 'typed:', `typed: ${typed}`);
+    await eventually('the backup', async () => (await backupsBeside(folder)).some(text => text.includes(typed)));
+    page.once('dialog', dialog => dialog.accept());
+    await page.reload();
+    await waitForEditorText(page, `typed: ${typed}`);
+    await lens('Edit Entry…').waitFor();
+    await activeEditor(page).getByText(typed).click();
+    await save(page);
+    await pressDialogButton(page, 'Save and Allow in This Window');
+    await waitForDirty(page, false);
+    return JSON.parse(String(await etcd.etcdctl(['get', appliedKey, '--print-value-only'])));
+  };
+
+  it('keeps the hidden values of an unsaved text across a reload', async () => {
+    const { data, metadata } = await saveAfterReload('Zmlyc3Q=');
+    assert.deepEqual(data, { kept: 'a2VwdA==', typed: 'Zmlyc3Q=' });
+    assert.match(metadata.annotations[lastApplied], /madeup/);
+    await waitForEditorText(workbench().page, 'typed: (hidden by etcdscope');
+  });
+
+  it('saves a restored text that has the values themselves, and hides them in the next window', async () => {
+    const { page, folder } = workbench();
+    await lens('Reveal Values').click();
+    await waitForEditorText(page, 'kept: a2VwdA==');
+    assert.deepEqual((await saveAfterReload('c2Vjb25k')).data, { kept: 'a2VwdA==', typed: 'c2Vjb25k' });
+    await lens('Hide Values').waitFor();
+    await eventually('no backup', async () => !(await backupsBeside(folder)).some(text => text.includes('c2Vjb25k')));
+    await page.reload();
+    await waitForEditorText(page, 'kept: (hidden by etcdscope');
   });
 });

@@ -21,6 +21,10 @@ export function editProblemSentence(problem: EditProblem): string {
     badTime: l10n.t("'{field}' must be a time, such as 2026-01-31T12:00:00Z.", { field }),
     badDuration: l10n.t("'{field}' must be a duration, such as 1h30m or 15s.", { field }),
     badBase64: l10n.t("'{field}' must be base64.", { field }),
+    placeholder: l10n.t(
+      "'{field}' is a placeholder, and the hidden value that it stands for is not stored in this field. Replace it with the value itself: Reveal Values shows it in the document that the placeholder is from.",
+      { field },
+    ),
     missingKind: l10n.t('The object has no kind.'),
     missingApiVersion: l10n.t('The object has no apiVersion.'),
     kindChanged: l10n.t('The kind of a stored object cannot be changed.'),

@@ -23,6 +23,8 @@ export type EditProblemCode =
   | 'badTime'
   | 'badDuration'
   | 'badBase64'
+  /** The placeholder of a hidden value that is not the stored value of its field. */
+  | 'placeholder'
   | 'missingKind'
   | 'missingApiVersion'
   | 'kindChanged'

@@ -3,7 +3,7 @@
 import { latin1FromBytes } from '../base/bytes';
 import type { DecodedValue } from './decodedValue';
 import { isHelmConfigMap } from './helmRelease';
-import type { JsonValue } from './json';
+import type { JsonObject, JsonValue } from './json';
 import { objectAt } from './json';
 import type { EtcdPrefixes } from './registryPath';
 import { describeRegistryKey } from './registryPath';
@@ -38,6 +38,33 @@ const secretObject =
 /** Returns true if a text in a value defines a Secret, or the keys that encrypt them. */
 export function containsSecretObject(value: Uint8Array): boolean {
   return secretObject.test(latin1FromBytes(value));
+}
+
+/** The name of a field with secret values, in YAML or in JSON, also within a text in JSON. */
+const secretField =
+  /(?:\b|\\[nrt])(?:data|stringData|secret|additionalSecrets|(?:authorize|refresh)Token|codeChallenge)(?:\\{0,15}["'])?\s{0,80}:/;
+
+/** Like {@link containsSecretObject}, but false for a text that only refers to a Secret by its kind and its name. */
+export function definesSecretValues(text: string): boolean {
+  return text.includes('kind') && secretObject.test(text) && secretField.test(text);
+}
+
+/** By the kind of an object, or of the items of a list. */
+const secretFields: ReadonlyMap<string, readonly string[]> = new Map([
+  ['Secret', ['data', 'stringData']],
+  ['EncryptionConfig', ['secret']],
+  ['EncryptionConfiguration', ['secret']],
+  ['OAuthClient', ['secret', 'additionalSecrets']],
+  ['OAuthAccessToken', ['authorizeToken', 'refreshToken']],
+  ['OAuthAuthorizeToken', ['codeChallenge', 'state']],
+]);
+
+/** Returns the names of the fields, at any depth, that hold the secret values of an object. Undefined for other kinds. */
+export function secretFieldsOf(object: JsonObject): readonly string[] | undefined {
+  if (isHelmConfigMap(object)) {
+    return ['data'];
+  }
+  return typeof object.kind === 'string' ? secretFields.get(object.kind.replace(/List$/, '')) : undefined;
 }
 
 /** `OAuth…` are those of OpenShift. */

@@ -11,6 +11,7 @@ import type { DecodedValue } from './decodedValue';
 import { isEditError } from './editError';
 import type { BrokenText } from './findBrokenText';
 import { concealFromAgent } from './fingerprints';
+import { hideValues } from './hideValues';
 import type { EditOptions } from './internal/encode/encodeEdit';
 import { encodeEdit, encodeNew } from './internal/encode/encodeEdit';
 import type { EditLanguage } from './internal/encode/readYamlText';
@@ -94,15 +95,21 @@ export async function encodeNewInThread(...args: Parameters<typeof encodeNew>): 
   return text.length <= maxAtOnce ? encodeNew(...args) : callThread('encodeNew', ...args);
 }
 
-/** Like `renderYaml` or `renderJson`, but renders large values in a thread. */
+/**
+ * Like `renderYaml` or `renderJson`, but renders large values in a thread.
+ * @param placeholderKey Present to hide the values of Secrets, see `hideValues`.
+ */
 export async function renderInThread(
   decoded: DecodedValue,
   language: EditLanguage,
   options: RenderOptions = {},
+  placeholderKey?: Uint8Array,
 ): Promise<string> {
-  return decoded.value.length <= maxRenderedAtOnce
-    ? (language === 'json' ? renderJson : renderYaml)(decoded, options)
-    : callThread('render', copied(decoded.value), language, options);
+  if (decoded.value.length > maxRenderedAtOnce) {
+    return callThread('render', copied(decoded.value), language, options, placeholderKey);
+  }
+  const shown = placeholderKey ? hideValues(decoded, placeholderKey) : decoded;
+  return (language === 'json' ? renderJson : renderYaml)(shown, options);
 }
 
 /**

@@ -98,6 +98,8 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
       rotateEncryptionKey: l10n.t('new key for secrets'),
       setEncryptionConfiguration: l10n.t('decrypt secrets'),
       setKmsPlugin: l10n.t('decrypt secrets'),
+      revealValues: l10n.t('secret, placeholder'),
+      hideValues: '',
       showDecodedData: l10n.t('secret, base64, password'),
       editDecryptedValue: '',
       showRawBytes: l10n.t('hex dump'),

@@ -11,7 +11,6 @@ import { KeyFileSystem } from './fileSystem/keyFileSystem';
 import { PairedReads } from './fileSystem/pairedReads';
 import { followReloads } from './followReloads';
 import { certificateHover } from './marks/certificateHover';
-import { explainChat } from './marks/chatNotice';
 import { keepDocumentContexts } from './marks/documentContexts';
 import { followKeys } from './marks/documentFollower';
 import { showLenses } from './marks/documentLenses';
@@ -37,7 +36,8 @@ import { EditPermissions } from './saving/editPermissions';
 import { explainMissingPermission } from './saving/missingPermission';
 import { ResumedEdits } from './saving/resumeEdits';
 import { SavedBases } from './saving/savedBases';
-import { coverStringData } from './secrets/coverStringData';
+import { HiddenEdits } from './secrets/hiddenEdits';
+import { followRevealedValues } from './secrets/revealValues';
 
 /** The file system for keys, and everything that its open documents require. */
 export interface Documents extends Disposable {
@@ -61,7 +61,7 @@ export function createDocuments(
   const problems = disposables.add(new EditProblems());
   const permissions = disposables.add(new EditPermissions(connections));
   const notice = new OnceNotice(memory, 'knowsBackups');
-  const forms = new ObjectForms();
+  const forms = new ObjectForms(disposables.add(new HiddenEdits(workspaceMemory, bases)).placeholderKey);
   const reads = disposables.add(
     new PairedReads(uri => loadDocument(vscode.Uri.parse(uri, true), { connections, atRest, forms })),
   );
@@ -104,9 +104,8 @@ export function createDocuments(
     explainMissingPermission(connections, bases),
     markProtection(bases, permissions),
     explainBackups(notice),
-    explainChat(new OnceNotice(memory, 'knowsChat'), error => log.error('Turning off the context of the chat', error)),
     showStoredProblems(bases),
-    coverStringData(),
+    followRevealedValues(fileSystem),
     provideReferences(services),
     assistEditing(services, bases),
     new EditCheck({ atRest, connections, log, bases, problems }),

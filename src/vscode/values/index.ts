@@ -5,3 +5,4 @@ export { openAs } from './opening/openAs';
 export { editDecryptedValue } from './saving/backupNotice';
 export { editEntry } from './secrets/editEntry';
 export { SecretPanels } from './secrets/openSecretPanels';
+export { setRevealed } from './secrets/revealValues';

@@ -15,9 +15,9 @@ export function register(services: DocumentServices): Disposable {
   const files: LazyFileSystem = new LazyFileSystem(async () => (await documents.get()).fileSystem);
 
   // A document can be open although no file was read: VS Code restores unsaved changes in the next window.
-  const look = ({ languageId, uri }: vscode.TextDocument) => {
-    // The others contain secrets, too: an EncryptionConfiguration, and the bytes of a Secret.
-    if (uri.scheme === keyScheme || languageId === 'etcd-secret-yaml' || uri.scheme === rawBytesScheme) {
+  const look = ({ uri }: vscode.TextDocument) => {
+    // The raw bytes of a Secret are hidden again when their tab closes.
+    if (uri.scheme === keyScheme || uri.scheme === rawBytesScheme) {
       documents.get().catch(error => services.log.error('Loading what key documents need', error));
     }
   };
@@ -34,6 +34,8 @@ export function register(services: DocumentServices): Disposable {
     registerTabs(services, 'secretData', async () => new (await load()).SecretPanels(services), {
       showDecodedData: (panels, target) => panels.show(target),
     }),
+    registerCommand(services, commands.revealValues, async uri => (await load()).setRevealed(true, uri)),
+    registerCommand(services, commands.hideValues, async uri => (await load()).setRevealed(false, uri)),
     registerCommand(services, commands.editDecryptedValue, async uri =>
       (await load()).editDecryptedValue((await documents.get()).editing, uri),
     ),

@@ -101,7 +101,7 @@ describe('a snapshot file without a cluster', () => {
     await goToDirectory(page, '/registry/secrets/');
     await expandRow(treeRow(page, 'shop'));
     await openRow(treeRow(page, 'plain-opaque'));
-    await waitForEditorText(page, 'password: UzNjcjN0LXBsYWluIQ==');
+    await waitForEditorText(page, 'password: (hidden by etcdscope');
     // The name of a field becomes an element of its own when the grammar has colored it.
     await activeEditor(page).getByText('password', { exact: true }).waitFor();
     await pictures('snapshot');

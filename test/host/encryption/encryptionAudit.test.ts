@@ -142,7 +142,14 @@ describe('encryption at rest', function () {
     assert.match(encrypted, /Encrypted at rest by aesgcm v1 with the key "gcm-128"/);
     assert.match(encrypted, /^Nonce: 12 bytes\n {2}0000001a {2}([0-9a-f]{2} ){12}/m);
     const plaintext = await show('/registry/secrets/shop/plain-opaque');
-    assert.match(plaintext, /^Readable, password: 13 bytes\n.*S3cr3t-plain!$/m);
+    assert.match(plaintext, /^Readable, password: 13 bytes\n {2}\(hidden\)$/m);
+    await vscode.commands.executeCommand(commands.revealValues);
+    await eventually('the bytes', () =>
+      assert.match(
+        vscode.window.activeTextEditor?.document.getText() ?? '',
+        /^Readable, password: 13 bytes\n.*S3cr3t-plain!$/m,
+      ),
+    );
     const key = '/registry/changing';
     for (const text of ['first', 'second']) {
       await store.put(bytesFromText(key), bytesFromText(text));

@@ -166,7 +166,9 @@ describe('documents of encrypted values', function () {
   it('show their other forms decrypted, and their bytes as they are stored', async () => {
     await connect(await realConfiguration());
     const hex = await openEditor(uriOf(secret, connectionId).with({ query: 'format=hex' }));
-    assert.match(hex.getText(), /6b 38 73 00/);
+    assert.match(hex.getText(), /^This text is hidden/);
+    await vscode.commands.executeCommand(commands.revealValues);
+    await eventually('the decrypted bytes', () => assert.match(hex.getText(), /6b 38 73 00/));
     await vscode.commands.executeCommand(commands.showRawBytes, { connectionId, key: bytesFromText(secret) });
     assert.match(vscode.window.activeTextEditor?.document.getText() ?? '', /Encrypted at rest by aesgcm v1/);
   });

@@ -363,11 +363,12 @@ describe('documents of Kubernetes', function () {
         ({ command }) => command?.title === 'Show Decoded Data',
       );
 
-    it('shows base64, and its data decoded in a panel, which no text document contains', async () => {
+    it('shows placeholders, and its data decoded in a panel, which no text document contains', async () => {
       // VS Code keeps documents for minutes after their editors are closed, also those of earlier tests.
       const earlier = new Set(vscode.workspace.textDocuments);
-      const document = await open(secret);
-      assert.match(document.getText(), /^ {2}password: UzNjcjN0LXBsYWluIQ==$/m);
+      await restore(secret);
+      const document = await openEditor(uriOf(secret));
+      assert.match(document.getText(), /^ {2}password: \(hidden by etcdscope \w+\)$/m);
       // VS Code suggests the words of one document in all others of its language.
       await eventually('the language of Secrets', () => assert.equal(document.languageId, 'etcd-secret-yaml'));
       let lens: vscode.CodeLens | undefined;

@@ -31,6 +31,8 @@ export interface ObjectForm {
    * uid.
    */
   readonly isTyped?: boolean;
+  /** Present to hide the values of Secrets, see `hideValues`. */
+  readonly placeholderKey?: Uint8Array | undefined;
 }
 
 /** The maximum size in bytes of a binary value to edit: more than etcd accepts by default. */

@@ -64,6 +64,8 @@ export interface DocumentText {
   readonly isConflict?: boolean;
   /** True if the user wants to write a configuration file that is not valid. */
   readonly mayBeBroken?: boolean;
+  /** Fills in the placeholders of a text whose form has no key, because it is revealed or its origin is unknown. */
+  readonly placeholderKey?: Uint8Array | undefined;
 }
 
 /**
@@ -191,6 +193,7 @@ async function encodeContent(
     const { language, ...options } = form ?? { language: languageOf(text), hideManagedFields: true };
     return encodeEditInThread(decoded, text, language, {
       ...options,
+      placeholderKey: form?.placeholderKey ?? document.placeholderKey,
       key,
       etcdPrefixes,
       creation: newCreation(),

@@ -11,7 +11,8 @@ import { withoutLinks } from '../../shared/dialogs/inertText';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import { isKeyTarget, type KeyTarget } from '../../shared/targets/keyTarget';
-import { decorateRawBytes, provideRawBytes } from './rawBytesDocument';
+import { revealedValues } from '../../shared/values/revealedValues';
+import { decorateRawBytes, provideRawBytes, provideRawBytesLenses } from './rawBytesDocument';
 
 /** Shows the value of a key as etcd stores it, with a description of each part. */
 export class RawBytes extends DisposableOwner {
@@ -29,6 +30,15 @@ export class RawBytes extends DisposableOwner {
     };
     this.disposables.addAll(
       vscode.window.onDidChangeVisibleTextEditors(decorate),
+      vscode.languages.registerCodeLensProvider(
+        { scheme: rawBytesScheme },
+        { provideCodeLenses: provideRawBytesLenses },
+      ),
+      revealedValues.onDidChange(uris => {
+        for (const uri of uris.filter(({ scheme }) => scheme === rawBytesScheme)) {
+          changed(uri);
+        }
+      }),
       vscode.workspace.onDidOpenTextDocument(document => {
         if (document.uri.scheme === rawBytesScheme && document.languageId !== binaryLanguage) {
           vscode.languages

@@ -9,12 +9,15 @@ import { keyText } from '#core/keyspace/keyText';
 import { readKey } from '#core/keyspace/readKey';
 import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
 import { decodeValue } from '#core/kubernetes/decodeValue';
+import { findValuesToHide } from '#core/kubernetes/hideValues';
+import { decodeContentInThread } from '#core/kubernetes/textThread';
 import { errorSentence } from '#report/errors/errorSentences';
 import { shortenedKey } from '#report/keyInput';
 import { numberText, shortened } from '#report/messageText';
 import { signalOf } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
+import { revealCommand, revealedValues } from '../../shared/values/revealedValues';
 import { envelopeFacts, labelledEnvelope, labelledPlaintext } from './byteLabels';
 import {
   byteCountText,
@@ -51,8 +54,10 @@ export async function provideRawBytes(
         size: byteCountText(keyValue.value.length),
       }),
     ];
-    const { text, ranges } = describe(target.key, keyValue.value, head);
-    rangesByUri.set(uri.toString(), ranges);
+    const content = await decodeContentInThread(target.key, keyValue.value, reader.etcdPrefixes);
+    const hasSecrets = findValuesToHide(target.key, content, reader.etcdPrefixes) !== undefined;
+    const { text, ranges } = describe(target.key, keyValue.value, head, hasSecrets && !revealedValues.has(uri));
+    shownByUri.set(uri.toString(), { ranges, hasSecrets });
     return text;
   } catch (error) {
     log.error(`Raw bytes of ${keyText(target.key)}`, error);
@@ -60,7 +65,7 @@ export async function provideRawBytes(
   }
 }
 
-function describe(key: Uint8Array, value: Uint8Array, head: readonly string[]): RawBytesText {
+function describe(key: Uint8Array, value: Uint8Array, head: readonly string[], isHidden: boolean): RawBytesText {
   const envelope = parseAtRest(value);
   if (envelope && isReadableAtRest(value)) {
     const { bodyStart } = envelope;
@@ -71,7 +76,7 @@ function describe(key: Uint8Array, value: Uint8Array, head: readonly string[]): 
     const fact = l10n.t(
       'Labeled as encrypted, but not encrypted: anyone who can read etcd, its data directory or a backup can read this',
     );
-    return rawBytesText(value, runs, [...head, fact]);
+    return rawBytesText(value, runs, [...head, fact], isHidden);
   }
   if (envelope) {
     return rawBytesText(value, labelledEnvelope(envelope), [...head, ...envelopeFacts(envelope)]);
@@ -81,15 +86,23 @@ function describe(key: Uint8Array, value: Uint8Array, head: readonly string[]): 
   const isReadable = runs.some(({ tone }) => tone === 'readable');
   const facts = presentItems([
     l10n.t('Not encrypted: anyone who can read etcd, its data directory or a backup can read this'),
-    isReadable && l10n.t('The data of the Secret is highlighted below'),
+    isReadable && !isHidden && l10n.t('The data of the Secret is highlighted below'),
   ]);
-  return rawBytesText(value, runs, [...head, ...facts]);
+  return rawBytesText(value, runs, [...head, ...facts], isHidden);
 }
 
 const maxRemembered = 50;
 
-/** The colored ranges of documents that may be visible, by URI. */
-const rangesByUri = new LRUCache<string, readonly ToneRange[]>({ max: maxRemembered });
+/** What is known about the documents that may be visible, by URI. */
+const shownByUri = new LRUCache<string, { readonly ranges: readonly ToneRange[]; readonly hasSecrets: boolean }>({
+  max: maxRemembered,
+});
+
+/** Returns the code lens that reveals or hides the bytes of a Secret. */
+export function provideRawBytesLenses({ uri }: vscode.TextDocument): vscode.CodeLens[] {
+  const command = revealCommand(uri, !revealedValues.has(uri));
+  return shownByUri.get(uri.toString())?.hasSecrets ? [new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), command)] : [];
+}
 
 const colors: Readonly<Record<Tone, string | undefined>> = {
   name: 'charts.blue',
@@ -107,7 +120,7 @@ let types: ReadonlyMap<Tone, vscode.TextEditorDecorationType> | undefined;
 export function decorateRawBytes(editors: readonly vscode.TextEditor[], disposables: DisposableStore): void {
   types ??= new Map(toneNames.map(tone => [tone, disposables.add(createType(tone))]));
   for (const editor of editors) {
-    const ranges = rangesByUri.get(editor.document.uri.toString()) ?? [];
+    const ranges = shownByUri.get(editor.document.uri.toString())?.ranges ?? [];
     for (const [tone, type] of types) {
       const shown = ranges.filter(range => range.tone === tone);
       editor.setDecorations(

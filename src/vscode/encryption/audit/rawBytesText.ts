@@ -43,8 +43,14 @@ const textStart = digitsStart + width * 3 + 1;
  * bytes are indented, so that each part can be folded and its description stays visible while scrolling. Of a long
  * part, only the beginning and the end are shown.
  * @param head Lines above the bytes.
+ * @param isHidden True to list only the parts.
  */
-export function rawBytesText(value: Uint8Array, runs: readonly LabelledBytes[], head: readonly string[]): RawBytesText {
+export function rawBytesText(
+  value: Uint8Array,
+  runs: readonly LabelledBytes[],
+  head: readonly string[],
+  isHidden = false,
+): RawBytesText {
   const lines = [...head, ''];
   const ranges: ToneRange[] = [];
   const addLine = (start: number, end: number, tone: Tone) => {
@@ -64,6 +70,10 @@ export function rawBytesText(value: Uint8Array, runs: readonly LabelledBytes[], 
   };
   for (const { start, end, label, tone } of runs.slice(0, maxRuns)) {
     lines.push(l10n.t('{label}: {bytes}', { label, bytes: byteCountText(end - start) }));
+    if (isHidden) {
+      lines.push(`${indent}${l10n.t('(hidden)')}`);
+      continue;
+    }
     if (end - start <= maxOfRun) {
       addBytes(start, end, tone);
       continue;

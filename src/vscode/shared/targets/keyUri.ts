@@ -18,6 +18,8 @@ export interface DocumentOptions {
   readonly format?: DocumentFormat | undefined;
   /** Present for the document of one entry of a Secret or a ConfigMap. */
   readonly entry?: ShownDataEntry | undefined;
+  /** True for the text that a command copies or saves at the user's request. It has no placeholders, and no editor. */
+  readonly isExport?: boolean | undefined;
 }
 
 /** Maximum length in characters. A byte has at most three in a path; the rest is for markers of empty segments. */
@@ -30,7 +32,8 @@ export interface DocumentTarget extends KeyTarget, DocumentOptions {}
  * Returns the URI of a key's document. Each key has one document that can be edited: the authority is the connection's
  * id, and the path is the key's canonical path (core/keyspace/keyText.ts). A query makes the document read-only:
  * `revision=N` for the key at a revision, `format=F` for a different format of its value, in this order. Instead of a
- * format, `text=NAME` and `bytes=NAME` are for one entry of a Secret or a ConfigMap, which can be edited.
+ * format, `text=NAME` and `bytes=NAME` are for one entry of a Secret or a ConfigMap, which can be edited, and
+ * `export` is for a command that reads the value.
  * @throws EtcdscopeError `key.tooLong` for a key of more than {@link maxDocumentKey} bytes.
  */
 export function uriFromKey({ connectionId, key }: KeyTarget, options: DocumentOptions = {}): vscode.Uri {
@@ -64,11 +67,22 @@ export function targetFromUri(uri: vscode.Uri): DocumentTarget {
   return { connectionId, key: keyFromPath(path), ...options };
 }
 
-function queryFromOptions({ revision, format, entry }: DocumentOptions): string {
+/** Returns the entry of a Secret or a ConfigMap that a document shows. */
+export function entryOfUri({ query }: vscode.Uri): ShownDataEntry | undefined {
+  return optionsFromQuery(query).entry;
+}
+
+/** See {@link DocumentOptions.isExport}. */
+export function isExportUri({ query }: vscode.Uri): boolean {
+  return optionsFromQuery(query).isExport === true;
+}
+
+function queryFromOptions({ revision, format, entry, isExport }: DocumentOptions): string {
   const parameters = presentItems([
     revision !== undefined && `revision=${revision}`,
     format !== undefined && `format=${format}`,
     entry && !format && `${entry.isBinary ? 'bytes' : 'text'}=${entry.name}`,
+    isExport && !entry && !format && 'export',
   ]);
   return parameters.join('&');
 }
@@ -82,6 +96,7 @@ function optionsFromQuery(query: string): DocumentOptions {
     ...(name && { entry: { name, isBinary: form === 'bytes' } }),
     ...(revision !== undefined && { revision: BigInt(revision) }),
     ...(format !== undefined && { format }),
+    ...(/(?:^|&)export$/.test(query) && { isExport: true }),
   };
 }
 

@@ -47,7 +47,9 @@ export async function blameHover(
   if (!found || !timeline) {
     return undefined;
   }
-  const isWritable = uri.query === '' && !((await vscode.workspace.fs.stat(uri)).permissions ?? 0);
+  // Restoring a field puts its value into the text, and a field with children can have secret ones.
+  const wouldReveal = documents.hidesValues(uri) && (timeline.isSecret || !timeline.isLeaf);
+  const isWritable = uri.query === '' && !wouldReveal && !((await vscode.workspace.fs.stat(uri)).permissions ?? 0);
   const text = new vscode.MarkdownString();
   text.isTrusted = { enabledCommands: [commands.compareField, commands.restoreField] };
   const strong = (words: string) => appendPlainText(text.appendMarkdown('**'), words).appendMarkdown('**');

@@ -17,6 +17,7 @@ import type { KeyValue } from '#core/base/keyValue';
 import { fieldHistory, hasStoredValue, storedPathOf } from '#core/kubernetes/fieldHistory';
 import { type FieldLine, fieldLines } from '#core/kubernetes/fieldLines';
 import { fieldAt, type JsonValue } from '#core/kubernetes/json';
+import { hasPlaceholder } from '#core/kubernetes/placeholders';
 import { valueOfTextNode } from '#core/kubernetes/textNode';
 import { readNodesInThread } from '#core/kubernetes/textThread';
 import { findAuditLog } from '../../shared/connections/auditLogSettings';
@@ -144,6 +145,10 @@ export class BlamedDocuments implements Disposable {
     return this.readingOf(uri)?.isWhole === true;
   }
 
+  hidesValues(uri: vscode.Uri): boolean {
+    return this.bases.shownBy(uri.toString())?.facts?.secretValues === 'hidden';
+  }
+
   /** Returns undefined for a document without fields, and while its text is not valid. */
   fields(document: vscode.TextDocument): Promise<ParsedFields | undefined> {
     const language = this.bases.shownBy(document.uri.toString())?.facts?.language;
@@ -234,7 +239,10 @@ export function blameLine(
     return undefined;
   }
   const path = storedPathOf(newest, object, field.path);
-  const isSaved = hasStoredValue(fieldAt(object, field.path), path && fieldAt(newest.fields, path));
+  const inText = fieldAt(object, field.path);
+  const stored = path && fieldAt(newest.fields, path);
+  const isHidden = typeof inText === 'string' && hasPlaceholder(inText);
+  const isSaved = isHidden ? stored !== undefined : hasStoredValue(inText, stored);
   return { field, timeline: path && fieldHistory(states, path), isSaved };
 }
 

@@ -25,8 +25,8 @@ export function findTarget(uri: vscode.Uri): DocumentTarget | undefined {
 
 /** Returns true for the document of a key or of one of its entries, false for earlier revisions and other formats. */
 export function isCurrentDocument(uri: vscode.Uri): boolean {
-  const { revision, format } = findTarget(uri) ?? {};
-  return revision === undefined && format === undefined;
+  const { revision, format, isExport } = findTarget(uri) ?? {};
+  return revision === undefined && format === undefined && !isExport;
 }
 
 /**
@@ -43,7 +43,7 @@ export function presentTarget(uri: vscode.Uri): DocumentTarget {
       l10n.t('This is the key at revision {0}. Earlier revisions cannot be changed.', numberText(target.revision)),
     );
   }
-  if (target.format !== undefined) {
+  if (target.format !== undefined || target.isExport) {
     throw vscode.FileSystemError.NoPermissions(
       l10n.t('This is a read-only view of the key. Open the key itself to change it.'),
     );
@@ -62,11 +62,13 @@ export function statOf(baseRevision: BaseRevision | undefined): vscode.FileStat 
 
 /**
  * Returns what a file contains for everything except an editor: the text of a document if it represents the value,
- * otherwise the stored value. A hex dump only describes a value, so a copy of it on a disk would be useless.
+ * otherwise the stored value. A hex dump only describes a value, so a copy of it on a disk would be useless. Hidden
+ * values stay hidden, because the reader can be the chat or any extension.
  */
 export function fileContentOf({ keyValue, plaintext, rendered }: LoadedDocument): Uint8Array {
   const isRendered = rendered.form !== undefined || (rendered.isFormatted && !rendered.layers);
-  const isText = !keyValue || isRendered || equalBytes(rendered.content, plaintext ?? keyValue.value);
+  const isHidden = rendered.secretValues === 'hidden';
+  const isText = !keyValue || isRendered || isHidden || equalBytes(rendered.content, plaintext ?? keyValue.value);
   return isText ? rendered.content : keyValue.value;
 }
 

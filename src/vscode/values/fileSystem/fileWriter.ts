@@ -33,7 +33,7 @@ import { findOpenDocument, openDocuments } from '../openDocuments';
 import { renderKey } from '../opening/loadDocument';
 import { editDiagnostics } from '../problems/editCheck';
 import { AutomaticSaves } from '../saving/automaticSaves';
-import { digestOfContent, digestOfText, toBaseRevision } from '../saving/baseRevision';
+import { digestOfContent, digestOfText, reportedSize, toBaseRevision } from '../saving/baseRevision';
 import type { SaveRequest, SaveResult } from '../saving/saveRequest';
 import { explainUnfinishedDeletion } from '../saving/unfinishedDeletion';
 import { presentTarget, statOf } from './fileOfKey';
@@ -104,7 +104,16 @@ export class FileWriter extends DisposableOwner {
       origin = { ...origin, base: origin.base ?? (await this.parts.resumedEdits.resume(document)) };
     }
     const confirmed = await this.confirmOnProduction(target, origin ? 'document' : 'file', confirmedFiles.has(id));
-    const request = { target, content, entry, origin, mayCreate: create, mayReplace: overwrite || !create };
+    const { placeholderKey } = this.parts.forms;
+    const request = {
+      target,
+      content,
+      entry,
+      origin,
+      placeholderKey,
+      mayCreate: create,
+      mayReplace: overwrite || !create,
+    };
     const { result, generation } = await this.save(request, confirmed).catch(error => {
       if (origin && isEditError(error)) {
         this.parts.problems.show(uri, editDiagnostics(error.problems));
@@ -248,7 +257,7 @@ export class FileWriter extends DisposableOwner {
         textValue: isOtherwise ? result.textValue : undefined,
         // At the same revision, VS Code reloads only if the size differs. A merged `replicas: 3` is as long as
         // `replicas: 2`.
-        size: rendered.content.length + Number(isOtherwise),
+        size: reportedSize(rendered) + Number(isOtherwise),
         digest: digestOfContent(written),
       };
       bases.wasSaved(id, baseRevision);

@@ -96,7 +96,7 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
       const { bases } = this.parts;
       const baseRevision = toBaseRevision(document);
       bases.wasRead(id, baseRevision);
-      if (uri.query === '' && !isReadByEditor(uri, baseRevision, bases)) {
+      if ((uri.query === '' || uri.query === 'export') && !isReadByEditor(uri, baseRevision, bases)) {
         return fileContentOf(document);
       }
       const open = findOpenDocument(id);

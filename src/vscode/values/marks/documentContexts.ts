@@ -22,6 +22,8 @@ export function keepDocumentContexts(bases: DocumentStates, permissions: EditPer
       contextKeys.secretDocuments,
       (facts, { query }) => hasEncodedData(facts) && facts.keyValue !== undefined && query === '',
     ],
+    [contextKeys.hiddenDocuments, ({ secretValues }) => secretValues === 'hidden'],
+    [contextKeys.revealedDocuments, ({ secretValues }) => secretValues === 'revealed'],
     [contextKeys.decryptedDocuments, (facts, uri) => permissions.needsPermission(uri, facts)],
   ];
   const disposables = new DisposableStore();

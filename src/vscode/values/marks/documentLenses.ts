@@ -13,6 +13,7 @@ import { numberText } from '#report/messageText';
 import { type Connection, type Connections, isLive, isReadOnly } from '../../shared/connections/connection';
 import { FollowedConnections } from '../../shared/connections/followedConnections';
 import { targetFromUri } from '../../shared/targets/keyUri';
+import { revealCommand } from '../../shared/values/revealedValues';
 import type { DocumentStates, ExternalChange } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
 import { urisOf } from '../openDocuments';
@@ -143,19 +144,20 @@ function lensesOfRevision(connections: Connections, uri: vscode.Uri): readonly v
   return [new vscode.CodeLens(firstLine, { title, command: commands.restoreRevision, arguments: [uri] })];
 }
 
-/** Returns the code lenses above the data of a Secret or a ConfigMap, which show it decoded and open one entry. */
+/**
+ * Returns the code lenses above the data of a Secret or a ConfigMap, which reveal it, show it decoded and open one
+ * entry.
+ */
 function lensesOfData(bases: DocumentStates, document: vscode.TextDocument): readonly vscode.CodeLens[] {
   const { uri } = document;
   const facts = bases.shownBy(uri.toString())?.facts;
   const isItself = facts?.keyValue !== undefined && hasDataEntries(facts) && uri.query === '';
   const data = isItself ? /^(?: {2,4}"(?:data|binaryData)"|data|binaryData):/m.exec(document.getText()) : null;
-  if (!facts || !data) {
-    return [];
-  }
-  const { range } = document.lineAt(document.positionAt(data.index));
+  const range = data ? document.lineAt(document.positionAt(data.index)).range : firstLine;
   const lens = (title: string, command: string) => new vscode.CodeLens(range, { title, command, arguments: [uri] });
   return presentItems([
-    hasEncodedData(facts) && lens(l10n.t('Show Decoded Data'), commands.showDecodedData),
-    facts.form && lens(l10n.t('Edit Entry…'), commands.editEntry),
+    facts?.secretValues && new vscode.CodeLens(range, revealCommand(uri, facts.secretValues === 'hidden')),
+    data !== null && facts && hasEncodedData(facts) && lens(l10n.t('Show Decoded Data'), commands.showDecodedData),
+    data !== null && facts?.form && lens(l10n.t('Edit Entry…'), commands.editEntry),
   ]);
 }

@@ -28,10 +28,11 @@ import type { ObjectForms } from './objectForms';
 import { renderAs } from './renderAs';
 import { renderDataEntry } from './renderDataEntry';
 import { renderValue, withoutManyBrackets } from './renderDocument';
+import { findPartsToHide, renderHidden } from './renderHidden';
 
 /**
  * Renders the value of a key as a document, in its default form or in the format that its URI specifies. An encrypted
- * value is decrypted if possible.
+ * value is decrypted if possible. The values of Secrets are hidden if the form says so.
  */
 export async function renderKey(
   connectionId: string,
@@ -43,10 +44,8 @@ export async function renderKey(
   const { key, value } = keyValue;
   const etcdPrefixes = etcdPrefixesOf(connections, connectionId);
   const { plaintext, protection } = await atRest.open({ connectionId, key }, value);
-  const decoded =
-    form.isStored || entry || format === 'hex'
-      ? decodeValue(key, plaintext)
-      : await decodeContentInThread(key, plaintext, etcdPrefixes);
+  const content = await decodeContentInThread(key, plaintext, etcdPrefixes);
+  const decoded = form.isStored || entry || format === 'hex' ? decodeValue(key, plaintext) : content;
   const locked = protection?.kind === 'locked' ? whyLocked(protection.error, connections) : undefined;
   const render = async () => {
     if (entry) {
@@ -70,7 +69,12 @@ export async function renderKey(
     const otherType = type && l10n.t('It cannot be read as {0}, the type of its prefix.', shortened(type.name));
     return renderValue(key, decoded, form, etcdPrefixes, locked ?? otherType, fromEncoding);
   };
-  const rendered = await withoutManyBrackets(await render(), decoded);
+  const shown = { key, content: entry ? decoded : content, etcdPrefixes, format, entry };
+  const secretParts = findPartsToHide(shown);
+  const rendered: RenderedValue =
+    secretParts && form.placeholderKey
+      ? await renderHidden(shown, secretParts, form, form.placeholderKey)
+      : { ...(await withoutManyBrackets(await render(), decoded)), ...(secretParts && { secretValues: 'revealed' }) };
   const isEditable = rendered.isEditable && (protection?.kind !== 'opened' || protection.canSeal);
   const { isPlaintextSecret } = detailsOfValue(key, value, etcdPrefixes) ?? {};
   return {

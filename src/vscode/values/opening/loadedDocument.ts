@@ -39,6 +39,8 @@ export interface RenderedValue {
   readonly kind?: string;
   /** See `isSecretObject`. */
   readonly isSecret?: boolean;
+  /** Specifies if the values of Secrets are in the content, or placeholders; absent for a value that has none. */
+  readonly secretValues?: 'hidden' | 'revealed';
   /** True for a ConfigMap with a Helm release. */
   readonly hasRelease?: boolean;
   readonly atRest?: AtRestNames;

@@ -5,13 +5,15 @@ import type { ObjectForm } from '#capabilities/values/shared/documentFormat';
 import { EtcdscopeError } from '#core/base/errors';
 import { keyScheme } from '#manifest/ids';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
+import { isExportUri } from '../../shared/targets/keyUri';
 import { objectSettings } from '../../shared/values/objectSettings';
+import { revealedValues } from '../../shared/values/revealedValues';
 import { findOpenDocument, openDocuments } from '../openDocuments';
 
 /** Maximum number of documents, which are all open. One that is evicted uses the settings again. */
 const maxDocuments = 200;
 
-export type ChosenForm = Partial<Omit<ObjectForm, 'language'>>;
+export type ChosenForm = Partial<Omit<ObjectForm, 'language' | 'placeholderKey'>>;
 
 /**
  * Determines in which form documents show values: that of the settings, unless the user chose to show or hide the
@@ -22,10 +24,14 @@ export class ObjectForms {
   /** By the URI of the key's own document. */
   private readonly chosen = new LRUCache<string, ChosenForm>({ max: maxDocuments });
 
+  /** @param placeholderKey See `createPlaceholder`. */
+  constructor(readonly placeholderKey: Uint8Array) {}
+
   formOf(uri: vscode.Uri): ObjectForm {
     const usual = objectSettings();
     const { hideManagedFields = usual.hideManagedFields, ...chosen } = this.chosen.get(idOf(uri)) ?? {};
-    return { language: usual.language, hideManagedFields, ...chosen };
+    const placeholderKey = revealedValues.has(uri) || isExportUri(uri) ? undefined : this.placeholderKey;
+    return { language: usual.language, hideManagedFields, ...chosen, placeholderKey };
   }
 
   choose(uri: vscode.Uri, form: ChosenForm): void {

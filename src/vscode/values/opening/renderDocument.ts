@@ -74,7 +74,7 @@ export async function renderValue(
     const language = decoded.problem ? 'yaml' : form.language;
     return {
       ...about,
-      ...(await renderObject(decoded, { ...form, language }, corruption)),
+      ...(await renderObject(decoded, { ...form, language }, { corruption })),
       ...(mode === 'object' && { form }),
       mismatches,
     };
@@ -152,12 +152,12 @@ export function aboutValue(
 export async function renderObject(
   decoded: DecodedValue,
   form: ObjectForm,
-  corruption?: string,
+  { corruption, placeholderKey }: { readonly corruption?: string; readonly placeholderKey?: Uint8Array } = {},
 ): Promise<Pick<RenderedValue, 'content' | 'language' | 'managedFields'>> {
   const { language } = form;
   const notice = corruption ?? l10n.t('Part of this value cannot be decoded. See the end of this document.');
   const comment = decoded.problem && language === 'yaml' ? `${wrapped(notice).replace(/^/gm, '# ')}\n` : '';
-  const text = comment + (await renderInThread(decoded, language, form));
+  const text = comment + (await renderInThread(decoded, language, form, placeholderKey));
   return {
     content: bytesFromText(text),
     language,
@@ -199,7 +199,8 @@ async function dump(decoded: DecodedValue, limit: number, notice?: string, title
  */
 const textWidth = 80;
 
-function wrapped(text: string): string {
+/** Breaks a sentence into lines of {@link textWidth}. */
+export function wrapped(text: string): string {
   const lines: string[] = [];
   for (const word of text.split(' ')) {
     const last = lines.at(-1);
@@ -246,7 +247,11 @@ function titleOf({ format, kind, atRest, value }: DecodedValue): string {
  * makes every list request for its resource fail, in kubectl and in all controllers. Undefined for an intact value, and
  * for a key that does not belong to an API server.
  */
-function corruptionNotice(key: Uint8Array, decoded: DecodedValue, etcdPrefixes: EtcdPrefixes): string | undefined {
+export function corruptionNotice(
+  key: Uint8Array,
+  decoded: DecodedValue,
+  etcdPrefixes: EtcdPrefixes,
+): string | undefined {
   const described = describeRegistryKey(key, etcdPrefixes);
   const offset = corruptedObjectAt(described, decoded);
   if (described === undefined || offset === undefined) {

@@ -1,7 +1,7 @@
 import { digestOfValue } from '#core/base/checksums';
 import { type KeyValue, withoutBytes } from '#core/base/keyValue';
 import type { Connection } from '../../shared/connections/connection';
-import type { DocumentFacts, LoadedDocument } from '../opening/loadedDocument';
+import type { DocumentFacts, LoadedDocument, RenderedValue } from '../opening/loadedDocument';
 
 /**
  * The state of a key in its store. After a restore from a backup, revisions are used again, so the same revision can
@@ -69,11 +69,20 @@ export function modificationTime({ revision, generation = 0 }: Pick<KeyState, 'r
   return generation * revisionsOfGeneration + Number(revision);
 }
 
+/**
+ * Returns the size of a text for VS Code, which reloads a document at the same revision only if its size differs.
+ * Placeholders can be as long as their values, so hidden texts get odd sizes, and revealed texts even ones.
+ */
+export function reportedSize({ content: { length }, secretValues }: RenderedValue): number {
+  const isOdd = length % 2 === 1;
+  return secretValues === (isOdd ? 'revealed' : 'hidden') ? length + 1 : length;
+}
+
 export function toBaseRevision({ keyValue, generation, rendered }: LoadedDocument): BaseRevision {
   const { content, ...about } = rendered;
   return {
     ...stateOf(keyValue, generation),
-    size: content.length,
+    size: reportedSize(rendered),
     digest: digestOfContent(content),
     ...(keyValue && { value: keyValue.value }),
     facts: { ...about, size: keyValue?.value.length ?? 0, ...(keyValue && { keyValue: withoutBytes(keyValue) }) },

@@ -50,9 +50,18 @@ export class PendingEdit {
     private readonly reader: KeyspaceReader,
     private readonly options: DocumentSaverOptions,
   ) {
-    const { target, content, entry, origin } = request;
+    const { target, content, entry, origin, placeholderKey } = request;
     const { form, layers, isFormatted, keyValue } = origin?.base?.facts ?? {};
-    this.text = { target, content, entry, form, layers, isFormatted, isFromEditor: origin !== undefined };
+    this.text = {
+      target,
+      content,
+      entry,
+      form,
+      layers,
+      isFormatted,
+      placeholderKey,
+      isFromEditor: origin !== undefined,
+    };
     this.known = origin?.base;
     this.createRevision = keyValue?.createRevision;
   }

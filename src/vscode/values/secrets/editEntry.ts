@@ -8,6 +8,7 @@ import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dial
 import { givenTarget } from '../../shared/targets/commandTarget';
 import { nameOfDocument } from '../../shared/targets/documentTitle';
 import { uriFromKey } from '../../shared/targets/keyUri';
+import { revealedValues } from '../../shared/values/revealedValues';
 import type { DocumentServices } from '../documentServices';
 import type { OnceNotice } from '../onceNotice';
 import { readDecoded } from '../opening/readDecoded';
@@ -42,6 +43,7 @@ export async function editEntry(
   }
   const uri = uriFromKey(target, { revision: target.revision, entry: shownEntry(chosen, bytes) });
   permissions.allow(uri);
+  revealedValues.set(uri, true);
   await vscode.commands.executeCommand('vscode.open', uri, { preview: false }, `${nameOfDocument(target)} › ${chosen}`);
 }
 

@@ -14,6 +14,7 @@ import { checkCborNumbers, editCbor } from '../cbor/editCbor';
 import { type Creation, completeObject } from '../create/createdObject';
 import { checkIdentity, checkPlace, readTypeMeta, textOfEntry } from './checkIdentity';
 import { encodeMessage } from './encodeMessage';
+import { fillPlaceholders } from './fillPlaceholders';
 import { writeCompactJson } from './jsonText';
 import { mergeMessage } from './mergeMessage';
 import { ProblemList } from './problemList';
@@ -55,6 +56,8 @@ export interface EditOptions {
   readonly keepsIdentity?: boolean;
   /** True to refuse a text without the uid that the stored object has. */
   readonly mustHaveUid?: boolean;
+  /** The key with which `hideValues` has made the placeholders of the text. Without it, each one is refused. */
+  readonly placeholderKey?: Uint8Array | undefined;
 }
 
 /**
@@ -85,7 +88,7 @@ export function encodeEdit(
   if (object === undefined || isCorrupted || !editableFormats.has(format)) {
     problems.fail('notEditable', { start: 0, end: 0 });
   }
-  const node = readText(text, language, problems);
+  const node = fillPlaceholders(readText(text, language, problems), object, options.placeholderKey, problems);
   if (format === 'kubernetes-protobuf' && isJsonObject(object)) {
     return editMessage(decoded, object, objectNode(node, problems), options, problems);
   }
@@ -263,7 +266,10 @@ export function encodeNew(
   creation?: Creation,
 ): Uint8Array {
   const problems: ProblemList = new ProblemList(text);
-  const node = objectNode(readText(text, language, problems), problems);
+  const node = objectNode(
+    fillPlaceholders(readText(text, language, problems), undefined, undefined, problems),
+    problems,
+  );
   const typeMeta = readTypeMeta(node, problems);
   const described = describeRegistryKey(key, etcdPrefixes);
   const place = placeOfKey(described);

@@ -49,7 +49,10 @@ export class ProblemList {
     if (this.problems.length > 0) {
       // Two parts of the parser can report the same.
       const different = new Map(this.problems.map(problem => [`${problem.code} ${problem.start}`, problem]));
-      const sorted = [...different.values()].sort((a, b) => a.start - b.start);
+      // A placeholder is not valid base64 either, but that would not explain it.
+      const sorted = [...different.values()]
+        .filter(({ code, start }) => code === 'placeholder' || !different.has(`placeholder ${start}`))
+        .sort((a, b) => a.start - b.start);
       throw new EditError(sorted.map(({ start: _, ...problem }) => problem));
     }
   }

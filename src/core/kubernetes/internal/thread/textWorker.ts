@@ -11,6 +11,7 @@ import { decodeValue } from '../../decodeValue';
 import { type EditProblem, isEditError } from '../../editError';
 import { findBrokenText } from '../../findBrokenText';
 import { concealFromAgent } from '../../fingerprints';
+import { hideValues } from '../../hideValues';
 import type { JsonObject } from '../../json';
 import { mergeText } from '../../mergeText';
 import { encodeMessageText, textOfMessage } from '../../messageDocument';
@@ -73,8 +74,11 @@ const calls = {
   textOfMessage,
   validateObject: async (object: JsonObject, stored?: JsonObject, definition?: JsonObject) =>
     (await import('../validation')).validateObject(object, stored, definition),
-  render: (value: Uint8Array, language: EditLanguage, options: RenderOptions) =>
-    (language === 'json' ? renderJson : renderYaml)(decodeValue(value, value), options),
+  render: (value: Uint8Array, language: EditLanguage, options: RenderOptions, placeholderKey?: Uint8Array) => {
+    const decoded = decodeValue(value, value);
+    const shown = placeholderKey ? hideValues(decoded, placeholderKey) : decoded;
+    return (language === 'json' ? renderJson : renderYaml)(shown, options);
+  },
   matchValue: (value: Uint8Array, query: ValueQuery) => matchValues([value], query, searchLimits)[0],
   replacementsIn: (text: string, query: TextQuery, replacement: string) =>
     replacementsIn(text, query, replacement, maxMilliseconds),
