@@ -155,7 +155,7 @@ function gapSentences(gap: SourceGap): readonly string[] {
     case 'deniedWrites':
       return [
         l10n.t(
-          'Keys can be wrong: authentication is on, and a write-ahead log also has requests that etcd has denied. Only a database of the same revisions shows which.',
+          'Keys can be wrong: a write-ahead log also has requests that etcd has denied, and these files do not prove the outcome of each request. The changes that depend on this are marked with ≈.',
         ),
       ];
     case 'endsEarly':

@@ -15,7 +15,7 @@ import type { Corruption, Source } from './source';
  * - `startsLate`: a write-ahead log lacks the keys that were last written before it begins.
  * - `corruptedLog`: a file of a write-ahead log is corrupted.
  * - `endsEarly`: a database has later writes than the log, as on a running member, whose log is read first.
- * - `deniedWrites`: a write-ahead log can have requests that etcd has denied, and no database shows which.
+ * - `deniedWrites`: a write-ahead log can have requests that etcd has denied, and no file proves which.
  * - `partsLeftOut`: an incremental backup is missing or corrupted, so the later ones are not applied.
  * - `permissions`: the user can read only a part of the keyspace.
  */

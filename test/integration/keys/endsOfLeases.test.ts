@@ -4,6 +4,8 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '#core/base/bytes';
 import { runCommandLine } from '#test/support/commandLine';
+import { trimLog } from '#test/support/etcd/deadMember';
+import { fillLogFile } from '#test/support/etcd/fillLogFile';
 import { type RunningEtcd, type StartEtcdOptions, startEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
 import { putTogether } from '#test/support/putTogether';
@@ -89,23 +91,24 @@ describe('the end of leases @newEtcd', function () {
     await ctl('lease', 'revoke', revoked);
     await ctl('snapshot', 'save', join(temporaryFolder(), 'commits.db'));
     await etcd.stop();
-    assert.deepEqual(await readEnds(), { '/svc/deleted': 'deleted', '/svc/revoked': 'unknown' });
+    const ends = { '/svc/deleted': 'deleted', '/svc/revoked': 'leaseEnded' };
+    assert.deepEqual(await readEnds(), ends);
     await rm(join(dataDirectory, 'member/snap'), { recursive: true });
-    assert.deepEqual(new Set(Object.values(await readEnds())), new Set(['unknown']));
-    const { code, stderr } = await runCommandLine(['export', '--wal', dataDirectory]);
-    assert.match(`${code} ${stderr}`, /^1 .*requests that etcd has denied/s);
+    assert.deepEqual(await readEnds(), ends);
+    assert.equal((await runCommandLine(['export', '--wal', dataDirectory])).code, 0);
   });
 
-  it('is doubted by history and changes where only a log with denied requests has it', async () => {
+  it('is doubted by history and changes where no file has the permissions of a request @slow', async () => {
     const permissions = [{ prefix: '/svc/', type: 'read' }] as const;
     await start({ auth: { rootPassword: 'root', users: [{ name: 'app', password: 'app', permissions }] } });
+    await ctl('auth', 'disable');
+    await fillLogFile(etcd.endpoints[0] ?? '');
+    await ctl('auth', 'enable');
     await putWithLease('/svc/a');
     await assert.rejects(ctl('del', '/svc/a', '--user=app:app'), /permission denied/);
-    for (const value of ['1', '2', '3']) {
-      await ctl('put', '/other', value);
-    }
-    await ctl('compaction', '4', '--physical');
     await etcd.stop();
+    await trimLog(join(dataDirectory, 'member/wal'), true);
+    await rm(join(dataDirectory, 'member/snap'), { recursive: true });
     for (const command of [['history', '/svc/a'], ['changes']]) {
       const { code, stdout } = await runCommandLine([...command, '--wal', dataDirectory]);
       assert.match(`${code} ${stdout}`, /^1 .*requests that etcd has denied/s);

@@ -45,7 +45,7 @@ export function doubtLines(all: readonly ListedDifference[]): Lines {
       ),
     likely &&
       l10n.t(
-        '⚠ ESTIMATES, because the log lacks its beginning: {keys}. A value can be one that etcd refused. Check them first.',
+        '⚠ ESTIMATES, because the log does not prove that etcd stored these values: {keys}. A value can be one that etcd refused. Check them first.',
         { keys: likely },
       ),
     remnants &&

@@ -53,7 +53,7 @@ export function fileProblemsOf({ report: { gaps, problems, chain } }: WriteAhead
     ...(chain ? describeLeftOut(chain) : []),
     problems.lastDoubtfulRevision !== undefined &&
       l10n.t(
-        'Authentication is on, and the log also has requests that etcd has denied. Up to revision {0}, it can show writes and deletions that never happened.',
+        'The log also has requests that etcd has denied, and does not prove the outcome of each request. Up to revision {0}, writes and deletions with ≈ may never have happened.',
         numberText(problems.lastDoubtfulRevision),
       ),
     corruptedDatabases > 0 &&
@@ -82,6 +82,9 @@ export function fileProblemsOf({ report: { gaps, problems, chain } }: WriteAhead
 
 /** Returns why revisions of a file are estimates; undefined if none is. */
 export function estimatesText(file: SnapshotStore | WriteAheadLog): string | undefined {
+  if ('report' in file && file.report.firstRevision === 1n && file.report.problems.lastDoubtfulRevision !== undefined) {
+    return l10n.t('Revisions with ≈ are estimates, because it is unknown whether etcd has refused an earlier request.');
+  }
   const reason = file.hasEstimates(file.revision)
     ? l10n.t('Revisions with ≈ are estimates and can be far too low, because the log lacks its beginning.')
     : l10n.t('Revisions with ≈ are estimates, because the log lacks its beginning.');

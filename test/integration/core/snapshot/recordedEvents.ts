@@ -23,9 +23,12 @@ export class RecordedEvents {
     this.done = this.record();
   }
 
-  /** Writes a last key, and resolves when its event has arrived. */
-  async finish(): Promise<readonly string[]> {
-    await this.store.put(lastKey, bytesFromText('last'));
+  /**
+   * Writes a last key, and resolves when its event has arrived.
+   * @param writer A store that may write, if authentication was enabled in the meantime.
+   */
+  async finish(writer = this.store): Promise<readonly string[]> {
+    await writer.put(lastKey, bytesFromText('last'));
     await this.done;
     return this.lines;
   }

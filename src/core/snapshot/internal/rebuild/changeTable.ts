@@ -30,8 +30,8 @@ export const mark = {
 const lowPosition = 2 ** 16;
 
 export class ChangeTable {
-  readonly rows = new RecordedRows();
-  readonly replay = new Replay(this.rows, row => this.valueOf(row));
+  readonly rows: RecordedRows;
+  readonly replay: Replay;
   /** For each row: its `mark`s, the `holders` of a `StoredChange`, and the row of its key before it or -1. */
   readonly marks: number[] = [];
   readonly holders: number[] = [];
@@ -40,11 +40,18 @@ export class ChangeTable {
   private readonly last: number[] = [];
   private readonly windows: readonly FileWindow[];
 
-  /** @param files The databases, then the files of the log. A row names them by their position plus 1. */
+  /**
+   * A row names the databases, and then the files of the log, by their position plus 1.
+   * @param started A replay to continue, which reads its values itself.
+   */
   constructor(
     private readonly databases: readonly JobFile[],
     segments: readonly JobFile[],
+    started?: Replay,
   ) {
+    this.replay = started ?? new Replay(new RecordedRows(), row => this.valueOf(row));
+    this.rows = this.replay.rows;
+    this.register(0);
     this.windows = [...databases, ...segments].map(({ file }) => new FileWindow(file));
   }
 

@@ -1,6 +1,7 @@
 import { appendRange, commonRanges, type RevisionRange, rangeWith } from '../../revisionRanges';
 import { type ChangeTable, mark } from './changeTable';
 import type { JoinedLog } from './joinedLog';
+import type { SideHistory } from './sideHistory';
 import type { SideState } from './sideState';
 import { otherHistory, type StoredRevision, StoredRevisions } from './storedRevisions';
 import type { DatabaseFile, StoredTree } from './storedTree';
@@ -22,6 +23,8 @@ export interface Assumption {
   readonly revision: number;
   /** The keys that it names. */
   readonly keys: readonly number[];
+  /** True if the only reason for doubt is a client that names a revision which the replay has not given to its key. */
+  readonly isObjection?: boolean;
 }
 
 export interface Origin {
@@ -33,7 +36,7 @@ export interface Origin {
 }
 
 /** What is known so far about the history of a cluster. `buildHistory` fills it. */
-export class JoinedHistory {
+export class JoinedHistory<Side extends SideHistory = SideState> {
   /** The revisions of which no source has all changes, because they are compacted or unreadable. */
   gaps: RevisionRange[] = [];
   readonly doubts: Doubt[] = [];
@@ -79,7 +82,7 @@ export class JoinedHistory {
     readonly table: ChangeTable,
     readonly trees: readonly StoredTree[],
     readonly log: JoinedLog | undefined,
-    readonly side: SideState,
+    readonly side: Side,
     readonly target: number,
     /** The snapshot that the cluster is assumed to be restored from. */
     readonly origin?: Origin,

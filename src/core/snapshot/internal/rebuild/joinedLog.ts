@@ -6,9 +6,10 @@ import { scaled } from '../jobs/withProgress';
 import type { JobFile } from '../pages/fileReads';
 import { SmallMessage } from '../smallMessages';
 import { EntryRequests } from '../wal/entryRequests';
+import { hashOfRow } from '../wal/knownRevisions';
 import { type LoggedEntries, readEntries } from '../wal/logEntries';
 import { type AlarmRequest, type LeaseRequest, putsIn } from '../wal/loggedRequest';
-import { hashOfRow, hasSameRequest } from '../wal/replayLog';
+import { hasSameRequest } from '../wal/readLogs';
 import { SegmentMemory } from '../wal/segmentMemory';
 import { otherHistory } from './storedRevisions';
 import type { StoredTree } from './storedTree';
@@ -87,7 +88,7 @@ export class JoinedLog {
   }
 
   /** Returns true if the last entry that was applied to a database is in the log, or directly before it. */
-  reaches({ index, facts }: StoredTree): boolean {
+  reaches({ index, facts }: Pick<StoredTree, 'index' | 'facts'>): boolean {
     const { first, last } = this.entries;
     // A restore begins with new terms.
     const term = index === this.entries.restoredAt ? 0 : Number(facts.term ?? 0n);
@@ -115,8 +116,11 @@ export class JoinedLog {
     }
   }
 
-  /** Reads all entries. Call it once. */
-  *scan(): Generator<number, void> {
+  /**
+   * Reads all entries. Call it once.
+   * @param findsWrites False if {@link entryOf} and {@link hasWrite} are not needed.
+   */
+  *scan(findsWrites = true): Generator<number, void> {
     let events = 0;
     yield* this.requests.visit({ first: this.entries.first, last: this.entries.last }, (index, request, source) => {
       if (!request) {
@@ -134,7 +138,7 @@ export class JoinedLog {
       } else if (request.kind === 'alarm') {
         events++;
         this.alarmEvents.push({ ...request, index });
-      } else if (this.writes.size < maxWrites) {
+      } else if (findsWrites && this.writes.size < maxWrites) {
         for (const { key, value } of putsIn(request)) {
           const hash = hashOfRow({ source, key, value });
           this.writes.set(hash, (this.writes.get(hash) ?? index) === index ? index : 0);

@@ -1,12 +1,13 @@
 import { equalBytes } from '../../../base/bytes';
 import { guardOf } from '../wal/guardOfTransaction';
-import { changesIn, type LoggedRequest, type LoggedTransaction, putsIn } from '../wal/loggedRequest';
+import { changesIn, type LoggedRequest, type LoggedTransaction } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';
 import { mark } from './changeTable';
 import { correctNumbers, guessWrite } from './guessWrite';
 import type { HistoryState, JoinedHistory } from './joinedHistory';
 import type { JoinedLog } from './joinedLog';
-import { judgeRequest } from './judgeRequest';
+import { judgeRequest, provideLeases } from './judgeRequest';
+import type { SideHistory } from './sideHistory';
 import { maxChangedValues, otherHistory, type StoredChange } from './storedRevisions';
 import { Witnesses } from './witnesses';
 
@@ -37,7 +38,7 @@ export class LogRun {
   private readonly witnesses: Witnesses;
 
   constructor(
-    private readonly history: JoinedHistory,
+    private readonly history: JoinedHistory<SideHistory>,
     private readonly log: JoinedLog,
     /** True if its first entry certainly follows the revision that it begins at. */
     private isProven: boolean,
@@ -46,8 +47,11 @@ export class LogRun {
     this.witnesses = new Witnesses(history);
   }
 
-  /** Replays up to the end of the log, a hole in it, or a disagreement. */
-  *from(first: number): Generator<number, void> {
+  /**
+   * Replays up to the end of the log, a hole in it, or a disagreement.
+   * @param afterEntry Gets the index of each entry, and the number of its file.
+   */
+  *from(first: number, afterEntry?: (index: number, segment: number) => void): Generator<number, void> {
     const { table } = this.history;
     if (this.isProven) {
       this.recordIndex(first - 1);
@@ -55,7 +59,7 @@ export class LogRun {
     }
     yield* this.log.requests.visit(
       { first, last: this.log.lastFrom(first) },
-      (index, request, source) => {
+      (index, request, source, segment) => {
         this.history.entriesLeft--;
         const firstRow = table.rows.count;
         const revision = this.history.revision;
@@ -74,6 +78,7 @@ export class LogRun {
             this.agree();
           }
         }
+        afterEntry?.(index, segment);
       },
       () => this.isOver,
     );
@@ -107,14 +112,14 @@ export class LogRun {
       this.doubtKeys(index, request, source);
     }
     const areKeysProven = history.isExact && witnesses.isSettled;
-    const outcome = judgeRequest(history, this.log, { index, request, source, areKeysProven });
+    const outcome = judgeRequest(history.side, this.log, { index, request, source, replay, areKeysProven });
     const leased = request.kind === 'revoke' && !outcome.isProven ? replay.leasedKeys(request.lease) : [];
     if (request.kind === 'revoke') {
       history.side.leases?.decided.set(index, outcome);
     }
     let { isProven } = outcome;
     if (!outcome.isRefused) {
-      const areLeasesProven = this.prepareLeases(index, request);
+      const areLeasesProven = provideLeases(history.side, replay, index, request);
       this.perform(request, source);
       // A refusal would have had the same effect.
       isProven ||= rows.count === firstRow;
@@ -138,7 +143,7 @@ export class LogRun {
    */
   private isAppliedWithoutClient(index: number): boolean {
     const { entries } = this.log;
-    const hasPeers = entries.voters.added.size > 1 || this.history.trees.some(({ facts }) => facts.members.length > 1);
+    const hasPeers = entries.voters.added.size > 1 || this.history.side.hasPeers;
     return hasPeers || entries.termOf(index) !== entries.termOf(entries.last);
   }
 
@@ -158,20 +163,6 @@ export class LogRun {
         doubts.push({ key, index, revision });
       }
     }
-  }
-
-  /** Gives the replay those leases of a request that exist. Returns false if that is not certain for all. */
-  private prepareLeases(index: number, request: LoggedRequest): boolean {
-    const { side, table } = this.history;
-    let areProven = true;
-    for (const { lease } of putsIn(request)) {
-      const state = lease === 0n ? undefined : side.leases?.stateAt(lease, index);
-      if (state) {
-        table.replay.leases.setUsable(lease, state.exists);
-        areProven &&= state.isProven;
-      }
-    }
-    return areProven;
   }
 
   private perform(request: LoggedRequest, source: RequestSource): void {

@@ -5,8 +5,8 @@
 
 import { matchDatabase } from '../wal/databaseMatch';
 import { readIfPossible } from '../wal/databaseStart';
+import { hashOfRow } from '../wal/knownRevisions';
 import { visitRows } from '../wal/loggedDatabase';
-import { hashOfRow } from '../wal/replayLog';
 import type { JoinedHistory } from './joinedHistory';
 import { type JoinedLog, otherCluster } from './joinedLog';
 import { otherHistory } from './storedRevisions';
@@ -40,7 +40,7 @@ export function* matchSources(
     if (!log || source === log.source) {
       continue;
     }
-    const { entries, requests } = log;
+    const { entries } = log;
     const logged = [entries.memberId, ...entries.voters.added.keys()];
     if (
       entries.memberId !== 0n &&
@@ -52,7 +52,7 @@ export function* matchSources(
     const isInLog = tree.index >= entries.first && tree.index <= entries.last;
     const database =
       isInLog && digest === 'right' && entries.holes.length === 0 ? yield* readIfPossible(tree.database) : undefined;
-    const match = database && (yield* matchDatabase({ ...database, members: [] }, entries, requests));
+    const match = database && (yield* matchDatabase({ ...database, members: [] }, log));
     // That comparison assumes that etcd has accepted most writes.
     const hasRefusals = log.alarmEvents.length + log.authChanges.length > 0;
     const isForeign = match === 'foreign' && !(hasRefusals && (yield* hasWritesOf(log, tree)));

@@ -1,17 +1,16 @@
-/** Leases, users and roles at any entry of the log, and the other buckets beside the keys. */
+/** The buckets beside the keys of a rebuilt snapshot. */
 
 import { bytesFromText, textFromBytes } from '../../../base/bytes';
-import { firstNotBefore, presentItems } from '../../../base/collections';
+import { presentItems } from '../../../base/collections';
 import { findDatabaseRelease, type SnapshotMember } from '../../snapshotDescription';
 import type { BucketEntry } from '../pages/buckets';
 import { SmallMessage } from '../smallMessages';
 import { factsFrom } from '../survey/fileFacts';
-import { AlarmHistory } from './alarmHistory';
 import type { JoinedLog } from './joinedLog';
-import { type ChosenLeases, contradict, encodeLeases, LeaseHistory, leasesById } from './leaseHistory';
-import { combineOutcomes } from './outcome';
+import { type ChosenLeases, contradict, encodeLeases, leasesById } from './leaseHistory';
+import { hasAuth, SideHistory } from './sideHistory';
 import type { StoredTree } from './storedTree';
-import { authBuckets, UsersAndRoles } from './usersAndRoles';
+import { UsersAndRoles } from './usersAndRoles';
 import { type Buckets, bigEndian } from './writeSnapshot';
 
 /** What is not as the cluster had it at the revision of the result. */
@@ -34,87 +33,17 @@ export interface SideAccount extends Omit<ChosenLeases, 'leases'> {
   readonly clearedAlarms: readonly string[];
 }
 
-interface AuthBase {
-  readonly index: number;
-  readonly buckets: Buckets;
-}
-
-export class SideState {
-  readonly alarms: AlarmHistory;
-  /** Undefined without a log. */
-  readonly leases: LeaseHistory | undefined;
-  private readonly authBases: readonly AuthBase[];
-  private auth: { readonly base: AuthBase; readonly state: UsersAndRoles; index: number; next: number } | undefined;
-
+export class SideState extends SideHistory {
   /**
    * @param trees Those with buckets, oldest first.
    * @param origin The one from before a restore, which has replaced its members.
    */
   constructor(
     private readonly trees: readonly StoredTree[],
-    private readonly log: JoinedLog | undefined,
+    log: JoinedLog | undefined,
     private readonly origin: StoredTree | undefined,
   ) {
-    const reached = trees.filter(tree => log?.reaches(tree));
-    const isFromBeginning = log?.entries.isFromBeginning === true;
-    const beginning = isFromBeginning ? [{ index: 0, buckets: new Map(), leases: new Map(), alarms: [] }] : [];
-    const having = (bucket: string) => reached.filter(({ buckets }) => buckets.has(bucket));
-    const alarms = having('alarm').map(({ index, facts }) => ({ index, alarms: facts.alarms }));
-    const leases = having('lease').map(({ index, buckets }) => ({ index, leases: leasesById(buckets.get('lease')) }));
-    this.alarms = new AlarmHistory(log, [...beginning, ...alarms]);
-    this.leases =
-      log &&
-      new LeaseHistory(log, [...beginning, ...leases], event =>
-        combineOutcomes(this.alarms.judge(event.index, event), {
-          isRefused: false,
-          isProven: !log.userRevocations.has(event.index),
-        }),
-      );
-    this.authBases = [...beginning, ...reached.filter(hasAuth)];
-  }
-
-  private hasHole(one: number, other: number): boolean {
-    return this.log?.hasHole(one, other) ?? false;
-  }
-
-  /**
-   * Returns true if a source shows users and roles after an entry. Otherwise, {@link authAt} returns those of a
-   * different moment.
-   */
-  knowsAuthAt(index: number): boolean {
-    const base = this.authBaseFor(index);
-    const nextChange = this.log?.authChanges[this.firstChangeAfter(index)]?.index ?? Number.POSITIVE_INFINITY;
-    return base !== undefined && !this.hasHole(base.index, index) && nextChange > base.index;
-  }
-
-  private authBaseFor(index: number): AuthBase | undefined {
-    return this.authBases.findLast(each => each.index <= index) ?? this.authBases[0];
-  }
-
-  private firstChangeAfter(index: number): number {
-    const changes = this.log?.authChanges ?? [];
-    return firstNotBefore(at => (changes[at]?.index ?? 0) <= index, changes.length);
-  }
-
-  /**
-   * Returns users and roles after an entry; those of the oldest database if the entry is before it. Valid until the
-   * next call.
-   */
-  authAt(index: number): UsersAndRoles | undefined {
-    const base = this.authBaseFor(index);
-    const changes = this.log?.authChanges ?? [];
-    if (!base) {
-      return undefined;
-    }
-    if (this.auth?.base !== base || this.auth.index > index) {
-      const next = this.firstChangeAfter(base.index);
-      this.auth = { base, state: new UsersAndRoles(base.buckets), index, next };
-    }
-    const { auth } = this;
-    for (auth.index = index; (changes[auth.next]?.index ?? Number.POSITIVE_INFINITY) <= index; auth.next++) {
-      auth.state.apply(new SmallMessage(changes[auth.next]?.request as Uint8Array));
-    }
-    return auth.state;
+    super(trees, log);
   }
 
   /**
@@ -232,10 +161,6 @@ function compareSnapshots(trees: readonly StoredTree[]): Partial<SideAccount> {
     ...(others.some(({ buckets }) => !users.isSameAs(new UsersAndRoles(buckets))) && { areUsersDisputed: true }),
     ...(others.some(hasOtherLeases) && { areLeasesUnproven: true }),
   };
-}
-
-function hasAuth({ buckets }: StoredTree): boolean {
-  return authBuckets.every(name => buckets.has(name));
 }
 
 /**

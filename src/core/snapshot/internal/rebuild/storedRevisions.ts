@@ -3,9 +3,9 @@
 import { equalBytes } from '../../../base/bytes';
 import { EtcdscopeError } from '../../../base/errors';
 import { rangeWith } from '../../revisionRanges';
+import { hashOfRow } from '../wal/knownRevisions';
 import type { Span } from '../wal/loggedRequest';
 import type { ReplayedKeys } from '../wal/replayedKeys';
-import { hashOfRow } from '../wal/replayLog';
 import type { DatabaseFile, StoredTree, TreeRow } from './storedTree';
 
 export interface StoredChange {

@@ -63,6 +63,15 @@ export function senderName(request: SmallMessage): string {
   return nameOf(new SmallMessage(request.bytes(headerField)).bytes(2));
 }
 
+/**
+ * Returns true if the user of a request was identified while the cluster had too few changes of users for
+ * authentication, which requires the user root and its role. With `--client-cert-auth`, as in Kubernetes, a request has
+ * the name in its certificate nevertheless (server/auth/store.go, AuthInfoFromTLS).
+ */
+export function precedesAuthentication(request: SmallMessage): boolean {
+  return new SmallMessage(request.bytes(headerField)).number(3) < 2n;
+}
+
 /** etcd itself revokes expired leases as root. */
 export function isFromUser(request: SmallMessage): boolean {
   return !['', 'root'].includes(senderName(request));

@@ -8,6 +8,7 @@ import { guardOf } from '../wal/guardOfTransaction';
 import { type LoggedKeys, type LoggedOperation, type LoggedRequest, putsIn, type Span } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';
 import type { Assumption, JoinedHistory } from './joinedHistory';
+import type { SideHistory } from './sideHistory';
 
 interface OpenAssumption extends Assumption {
   readonly isWritten: boolean;
@@ -34,7 +35,7 @@ export class Witnesses {
    */
   private readonly attempts = new Map<number, number | 'various'>();
 
-  constructor(private readonly history: JoinedHistory) {}
+  constructor(private readonly history: JoinedHistory<SideHistory>) {}
 
   /** True while no assumption can have falsified the keys. */
   get isSettled(): boolean {
@@ -138,7 +139,8 @@ export class Witnesses {
     }
     const canBeOfLog = !this.hasOutdatedClients || (this.attempts.get(key) ?? named) !== named;
     if (canBeOfLog && named > confirmedUpTo && revisionOf(row) < named && !this.objections.has(key)) {
-      this.objections.set(key, { index, revision: Math.min(named - 1, this.history.revision), keys: [key] });
+      const revision = Math.min(named - 1, this.history.revision);
+      this.objections.set(key, { index, revision, keys: [key], isObjection: true });
     }
     if (revisionOf(last) > confirmedUpTo && offsets.size < maxOffsets) {
       offsets.add(named - revisionOf(last));

@@ -1,5 +1,6 @@
 import { guardOf } from './guardOfTransaction';
-import { type LoggedRequest, type LoggedTransaction, putsIn } from './loggedRequest';
+import type { OutcomeDoubt } from './judgedRequests';
+import type { LoggedRequest, LoggedTransaction } from './loggedRequest';
 import type { RecordedRows } from './recordedRows';
 import type { Replay, RequestSource } from './replay';
 
@@ -15,16 +16,16 @@ export interface RevisionAnchor {
  */
 export class AnchoredReplay {
   private readonly rows: RecordedRows;
-  /** Leases that were used, but not granted in the log. */
-  private readonly assumedLeases = new Set<bigint>();
-  /** etcd refuses a write with one of these, as happens when a client is slow. */
-  private readonly revokedLeases = new Set<bigint>();
+  /** The leases that were granted in the log, so that all their keys are known. */
+  private readonly granted = new Set<bigint>();
   private nextAnchor = 0;
   /** The first row after the last anchor, and the rows before which there can be another revision. */
   private settledRows: number;
   private doubts: number[] = [];
   /** The first row since the last anchor that depends on keys from before the log. */
   private firstUnproven: number | undefined;
+  /** The first row since the last anchor whose revision depends on a lease that may not have existed. */
+  private firstAssumed: number | undefined;
   /** The revision before the first entry. */
   startRevision: bigint;
 
@@ -37,13 +38,14 @@ export class AnchoredReplay {
     this.startRevision = replay.revision;
   }
 
-  apply(entry: number, request: LoggedRequest | undefined, source: RequestSource): void {
+  apply(entry: number, request: LoggedRequest | undefined, source: RequestSource, doubt: OutcomeDoubt): void {
     const { replay, rows, anchors } = this;
     const firstRow = rows.count;
     if (request) {
-      this.assumeLeases(request);
-      const isDoubtful =
-        request.kind === 'revoke' && (!replay.leases.has(request.lease) || this.assumedLeases.delete(request.lease));
+      if (request.kind === 'grant') {
+        this.granted.add(request.lease);
+      }
+      const isDoubtful = request.kind === 'revoke' && !this.granted.delete(request.lease);
       replay.apply(isBatch(request) ? { ...request, compares: [] } : request, source);
       if (isDoubtful && rows.count === firstRow) {
         this.doubts.push(firstRow);
@@ -53,6 +55,13 @@ export class AnchoredReplay {
         this.markLikely(firstRow, rows.count);
         this.forgetCreation(firstRow);
       }
+    }
+    if (doubt) {
+      this.markLikely(firstRow, rows.count);
+      this.firstAssumed ??= firstRow;
+    }
+    if (doubt === 'admission') {
+      this.firstUnproven ??= firstRow;
     }
     const isFirst = this.nextAnchor === 0;
     let proven: number | undefined;
@@ -71,20 +80,10 @@ export class AnchoredReplay {
   finish(): void {
     const end = this.rows.count;
     const firstDoubt =
-      this.nextAnchor === 0 ? this.settledRows : Math.min(this.doubts[0] ?? end, this.firstUnproven ?? end);
+      this.nextAnchor === 0
+        ? this.settledRows
+        : Math.min(this.doubts[0] ?? end, this.firstUnproven ?? end, this.firstAssumed ?? end);
     this.markLikely(firstDoubt, end);
-  }
-
-  private assumeLeases(request: LoggedRequest): void {
-    if (request.kind === 'revoke') {
-      this.revokedLeases.add(request.lease);
-    }
-    for (const { lease } of putsIn(request)) {
-      if (lease !== 0n && !this.replay.leases.has(lease) && !this.revokedLeases.has(lease)) {
-        this.replay.leases.grant(lease);
-        this.assumedLeases.add(lease);
-      }
-    }
   }
 
   /** Corrects the revision before the first entry, which all others continue. */
@@ -125,6 +124,7 @@ export class AnchoredReplay {
     }
     this.markLikely(this.firstUnproven ?? firstRow, firstRow);
     this.firstUnproven = undefined;
+    this.firstAssumed = undefined;
     replay.revision = revision;
     this.settledRows = rows.count;
     this.doubts = [];

@@ -2,11 +2,13 @@ import { withProgress } from '../jobs/withProgress';
 import { KeyTable, keyHash } from '../keyIndex/keyTable';
 import { emptyRecord, isDeletion, isRevision, readRecord } from '../keyIndex/storedRecord';
 import { newWalk, walkBucket } from '../pages/buckets';
+import type { JoinedLog } from '../rebuild/joinedLog';
+import { SideHistory } from '../rebuild/sideHistory';
 import { CertainWrites } from './certainWrites';
 import { isWithin } from './databaseStart';
-import type { EntryRange, EntryRequests } from './entryRequests';
+import type { EntryRange, RequestVisitor } from './entryRequests';
 import { guardOf } from './guardOfTransaction';
-import type { LoggedEntries } from './logEntries';
+import { JudgedRequests } from './judgedRequests';
 import { checkRevisions, type LoggedDatabase } from './loggedDatabase';
 import { changesIn, type LoggedRequest, putsIn, type Span, spanEquals } from './loggedRequest';
 import type { RequestSource } from './replay';
@@ -33,11 +35,8 @@ export type DatabaseMatch = 'same' | 'foreign' | 'torn';
  * Compares a database with the entries that were applied to it last. The IDs of the members are not enough: a cluster
  * that was created with the same flags has the same ones, and so has a backup from before the cluster was restored.
  */
-export function* matchDatabase(
-  database: LoggedDatabase,
-  entries: LoggedEntries,
-  requests: EntryRequests,
-): Generator<number, DatabaseMatch> {
+export function* matchDatabase(database: LoggedDatabase, log: JoinedLog): Generator<number, DatabaseMatch> {
+  const { entries } = log;
   const { members, consistentIndex } = database;
   if (entries.memberId !== 0n && members.length > 0 && !members.includes(entries.memberId)) {
     return 'foreign';
@@ -46,15 +45,24 @@ export function* matchDatabase(
     return 'same';
   }
   const range = { first: Math.max(entries.first, consistentIndex - maxEntries), last: consistentIndex };
-  const end = yield* compareEnd(database, requests, range);
-  // A log from the beginning needs no database.
-  return end !== 'same' || entries.isFromBeginning ? end : yield* compareValues(database, requests, range);
+  function* compare(requests: Requests): Generator<number, DatabaseMatch> {
+    const end = yield* compareEnd(database, requests, range);
+    // A log from the beginning needs no database.
+    return end !== 'same' || entries.isFromBeginning ? end : yield* compareValues(database, requests, range);
+  }
+  const match = yield* compare(log.requests);
+  // The database also lacks the writes that etcd has refused. But only one of this cluster may say which those are.
+  return match === 'torn' ? yield* compare(new JudgedRequests(log, new SideHistory([database.side], log))) : match;
+}
+
+interface Requests {
+  visit(range: EntryRange, visit: RequestVisitor): Generator<number, void>;
 }
 
 /** Compares the newest values of a database with the last entries that were applied to it. */
 function* compareEnd(
   database: LoggedDatabase,
-  requests: EntryRequests,
+  requests: Requests,
   range: EntryRange,
 ): Generator<number, DatabaseMatch> {
   // With an alarm, etcd refuses writes.
@@ -100,7 +108,7 @@ function* compareEnd(
  */
 function* compareValues(
   database: LoggedDatabase,
-  requests: EntryRequests,
+  requests: Requests,
   range: EntryRange,
 ): Generator<number, DatabaseMatch> {
   const written = new WrittenValues();

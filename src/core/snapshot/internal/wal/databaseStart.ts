@@ -1,9 +1,7 @@
 import { fstatSync } from 'node:fs';
 import { throwIfUnexpected } from '../../../base/errors';
-import { laterRevision } from '../../../base/keyValue';
 import type { JobFile } from '../pages/fileReads';
 import { EarlierHistory } from './earlierHistory';
-import type { EntryRequests } from './entryRequests';
 import type { LoggedEntries } from './logEntries';
 import { type LoggedDatabase, readLoggedDatabase, visitRows } from './loggedDatabase';
 import type { Replay } from './replay';
@@ -39,29 +37,6 @@ export function isWithin({ consistentIndex, term }: LoggedDatabase, entries: Log
   return isNear && (term === 0 || (entries.termOf(consistentIndex) ?? term) === term);
 }
 
-/**
- * Returns true if a replay from the beginning does not arrive at the revision of a database. etcd logs a request before
- * it checks the permissions of its user, and a replay does not know these, so the database must then be used instead.
- * @param replay An empty one, which is of no use afterwards.
- */
-export function* hasDeniedWrites(
-  replay: Replay,
-  requests: EntryRequests,
-  first: number,
-  database: LoggedDatabase,
-): Generator<number, boolean> {
-  yield* requests.visit({ first, last: database.consistentIndex }, (_index, request, source) => {
-    if (request) {
-      replay.apply(request, source);
-    }
-  });
-  let last = laterRevision(database.compactRevision, 1n);
-  yield* visitRows(database, ({ revision }) => {
-    last = laterRevision(last, revision);
-  });
-  return replay.revision !== last;
-}
-
 export interface DatabaseStart {
   readonly database: LoggedDatabase;
   /** Its number among the files with values, see `recordedRows.ts`. */
@@ -79,9 +54,6 @@ export function* startFromDatabase(
   const { compactRevision } = database;
   for (const lease of database.leases) {
     leases.grant(lease);
-  }
-  for (const alarm of database.alarms) {
-    replay.alarms.set(alarm, true);
   }
   replay.compactRevision = compactRevision;
   replay.revision = compactRevision > 1n ? compactRevision : 1n;

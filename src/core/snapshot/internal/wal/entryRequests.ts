@@ -24,9 +24,6 @@ export type RequestVisitor = (
 
 /** Reads the requests of a log. They are valid during the call of the visitor only. */
 export class EntryRequests {
-  /** True if one of the visited entries enables authentication. */
-  hasEnabledAuth = false;
-
   constructor(
     private readonly entries: LoggedEntries,
     private readonly segments: readonly JobFile[],
@@ -49,7 +46,6 @@ export class EntryRequests {
         source = { ...bytesWithView(bytes), source: this.firstSource + segment };
       }
       visit(index, requests.read(start, end), source, segment);
-      this.hasEnabledAuth ||= requests.hasEnabledAuth;
       if (index % step === 0) {
         yield (index - first) / (last - first + 1);
       }

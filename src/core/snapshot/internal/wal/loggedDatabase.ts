@@ -6,6 +6,7 @@ import { emptyRecord, isDeletion, isRevision, keyValueFrom, readRecord, signed64
 import { elementHeaderRange, elementRange } from '../pages/boltPage';
 import {
   type Bucket,
+  type BucketEntry,
   bucketNamed,
   bucketsIn,
   entriesOf,
@@ -15,6 +16,8 @@ import {
   walkOfFile,
 } from '../pages/buckets';
 import { type JobFile, readExactly } from '../pages/fileReads';
+import { leasesById } from '../rebuild/leaseHistory';
+import type { StoredSide } from '../rebuild/sideHistory';
 import { factsFrom, maxFacts } from '../survey/fileFacts';
 import { maxStoredLeases } from '../survey/storedLeases';
 import type { Span } from './loggedRequest';
@@ -27,6 +30,7 @@ export interface LoggedDatabase {
   /** The Raft index and the term of the last entry that was applied to it. The term is 0 before etcd 3.5. */
   readonly consistentIndex: number;
   readonly term: number;
+  readonly side: StoredSide;
   readonly compactRevision: bigint;
   readonly leases: readonly bigint[];
   /** Their granted seconds. */
@@ -55,7 +59,16 @@ export interface DatabaseRow {
   element: number;
 }
 
-const maxAlarms = 1000;
+/** The buckets to read beside the keys, with the maximum number of their entries. */
+const maxEntries = {
+  meta: maxMetaEntries,
+  alarm: 1000,
+  members: maxFacts,
+  lease: maxStoredLeases,
+  auth: maxFacts,
+  authUsers: 2 ** 20,
+  authRoles: 2 ** 20,
+};
 
 /**
  * Reads everything but the keys.
@@ -66,34 +79,27 @@ export function* readLoggedDatabase({ file, fileSize }: JobFile): Generator<numb
   const walk = walkOfFile(file, sizeWithoutDigest(fileSize));
   const buckets = yield* withProgress(bucketsIn(walk), () => 0);
   const named = (name: string) => bucketNamed(buckets, name);
-  const [keyBucket, meta, alarm, lease, members, auth] = ['key', 'meta', 'alarm', 'lease', 'members', 'auth'].map(
-    named,
-  );
-  if (!keyBucket || !meta) {
+  const keyBucket = named('key');
+  if (!keyBucket || !named('meta')) {
     return undefined;
   }
-  const metaEntries = yield* withProgress(entriesOf(walk, meta, maxMetaEntries), () => 0);
-  const alarmEntries = alarm ? yield* withProgress(entriesOf(walk, alarm, maxAlarms), () => 0) : [];
-  const memberEntries = members ? yield* withProgress(entriesOf(walk, members, maxFacts), () => 0) : [];
-  const authEntries = auth ? yield* withProgress(entriesOf(walk, auth, maxFacts), () => 0) : [];
-  const leases = lease ? yield* withProgress(entriesOf(walk, lease, maxStoredLeases), () => 0) : [];
-  const facts = factsFrom(
-    new Map([
-      ['meta', metaEntries],
-      ['alarm', alarmEntries],
-      ['members', memberEntries],
-      ['auth', authEntries],
-      ['lease', leases],
-    ]),
-  );
+  const entries = new Map<string, readonly BucketEntry[]>();
+  for (const [name, limit] of Object.entries(maxEntries)) {
+    const bucket = named(name);
+    if (bucket) {
+      entries.set(name, yield* withProgress(entriesOf(walk, bucket, limit), () => 0));
+    }
+  }
+  const facts = factsFrom(entries);
+  const consistentIndex = Number(facts.consistentIndex ?? 0n);
   return {
     walk,
     keyBucket,
-    consistentIndex: Number(facts.consistentIndex ?? 0n),
+    consistentIndex,
+    side: { index: consistentIndex, buckets: entries, facts },
     term: Number(facts.term ?? 0n),
-    compactRevision: compactedRevision(metaEntries),
-    // The key is the ID (server/lease/lessor.go, int64ToBytes).
-    leases: leases.flatMap(({ key }) => (key.length === 8 ? Buffer.from(key).readBigInt64BE() : [])),
+    compactRevision: compactedRevision(entries.get('meta') ?? []),
+    leases: [...leasesById(entries.get('lease')).keys()],
     leaseTimes: new Map(facts.leases.map(({ id, timeToLive }) => [id, timeToLive])),
     members: facts.members.map(({ id }) => id),
     alarms: facts.alarms,

@@ -17,7 +17,6 @@ import {
   type LoggedTransaction,
   type Span,
 } from './loggedRequest';
-import { isRefusedBy, RaisedAlarms } from './raisedAlarms';
 import { deletionCauses, earlierRow, type RecordedRows, type ValuePlace } from './recordedRows';
 import { type KeyBytes, ReplayedKeys } from './replayedKeys';
 
@@ -37,12 +36,9 @@ export const maxCompared = isMainThread ? 2 ** 20 : 2 ** 32;
 export class Replay {
   readonly keys = new ReplayedKeys();
   readonly leases = new ReplayedLeases();
-  /** The seconds of the leases that were granted in the log, and still exist. */
-  readonly leaseTimes = new Map<bigint, bigint>();
   /** The revision of the last write, and of the last compaction. A new store is at revision 1. */
   revision = 1n;
   compactRevision = -1n;
-  readonly alarms = new RaisedAlarms();
   /** True if the last request has failed only because of one of its reads. */
   hasFailedRead = false;
   /** The number of changes by the current request. All of them have the same revision. */
@@ -55,12 +51,10 @@ export class Replay {
     private readonly readValue: (row: number) => Uint8Array,
   ) {}
 
+  /** Applies a request that has passed `judgeRequest`, after `provideLeases`. */
   apply(request: LoggedRequest, source: RequestSource): void {
     this.changes = 0;
     this.hasFailedRead = false;
-    if (isRefusedBy(this.alarms.strictest, request)) {
-      return;
-    }
     switch (request.kind) {
       case 'put':
       case 'delete':
@@ -74,18 +68,8 @@ export class Replay {
           this.compactRevision = request.revision;
         }
         break;
-      case 'grant':
-        // etcd refuses an ID that exists.
-        if (!this.leases.has(request.lease)) {
-          this.leases.grant(request.lease);
-          this.leaseTimes.set(request.lease, request.timeToLive);
-        }
-        break;
       case 'revoke':
         this.revoke(request.lease);
-        break;
-      case 'alarm':
-        this.alarms.set(request, request.isRaised);
         break;
     }
     if (this.changes > 0) {
@@ -184,7 +168,6 @@ export class Replay {
   private revoke(lease: bigint): void {
     const keys = this.leasedKeys(lease);
     this.leases.revoke(lease);
-    this.leaseTimes.delete(lease);
     this.delete(
       keys.sort((a, b) => compareBytes(this.keys.bytesOf(a), this.keys.bytesOf(b))),
       deletionCauses.leaseEnd,

@@ -37,8 +37,6 @@ const varint = (field: number) => field * 8 + wireType.varint;
 
 /** Reads the requests of one file. */
 export class RequestReader {
-  /** True after it has read the request that enables authentication. */
-  hasEnabledAuth = false;
   private readonly reader: WireReader;
   private operations = 0;
 
@@ -91,9 +89,6 @@ export class RequestReader {
         case message(10):
           request = this.alarm(this.span());
           return true;
-        case message(1000):
-          this.hasEnabledAuth = true;
-          return false;
         default:
           return false;
       }

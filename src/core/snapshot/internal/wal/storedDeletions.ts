@@ -6,7 +6,8 @@ import { compareBytes } from '../../../base/bytes';
 import { firstNotBefore, getOrCreate } from '../../../base/collections';
 import { isBeforeRangeEnd } from '../../../base/keyRange';
 import { registryOfKey } from '../../../kubernetes/registryPath';
-import type { EntryRange, EntryRequests } from './entryRequests';
+import type { EntryRange } from './entryRequests';
+import type { JudgedRequests } from './judgedRequests';
 import type { LoggedDatabase } from './loggedDatabase';
 import type { LoggedKeys, LoggedOperation } from './loggedRequest';
 import { deletionCauses } from './recordedRows';
@@ -35,7 +36,7 @@ export interface StoredDeletionsScope {
 /** Sets the causes of those deletions that the log proves. Call it right after `startFromDatabase`. */
 export function* explainStoredDeletions(
   replay: Replay,
-  requests: EntryRequests,
+  requests: JudgedRequests,
   { database, range, start }: StoredDeletionsScope,
 ): Generator<number, void> {
   const deletions = listOpenDeletions(replay, start);
@@ -43,10 +44,9 @@ export function* explainStoredDeletions(
     return;
   }
   const watched = new WatchedDeletions(deletions);
-  // etcd logs a request before it checks the permissions of its user.
-  const isCertain = !database.isAuthEnabled;
   const alive = new Set(database.leases);
-  yield* requests.visit(range, (_index, request, { bytes }) => {
+  yield* requests.visit(range, (_index, request, { bytes }, _segment, doubt) => {
+    const isCertain = doubt !== 'admission';
     if (request?.kind === 'revoke' && !alive.has(request.lease)) {
       watched.end(request.lease, isCertain);
     } else if (request?.kind === 'put' || request?.kind === 'delete' || request?.kind === 'transaction') {

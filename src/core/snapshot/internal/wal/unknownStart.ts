@@ -1,8 +1,9 @@
 /** Replays the part of a log whose start is unknown, up to a database or to the end. */
 
 import { AnchoredReplay } from './anchoredReplay';
-import type { EntryRange, EntryRequests } from './entryRequests';
+import type { EntryRange } from './entryRequests';
 import type { EntryRevisions } from './entryRevisions';
+import type { JudgedRequests, JudgedVisitor } from './judgedRequests';
 import { type LoggedDatabase, visitRows } from './loggedDatabase';
 import { noSource } from './recordedRows';
 import type { Replay } from './replay';
@@ -15,14 +16,21 @@ export interface StartDatabases {
   readonly corrupted: { readonly database: LoggedDatabase; readonly source: number } | undefined;
 }
 
-/** Applies the entries of a range to an empty replay, and returns the revision before the first one. */
+export interface ReplayedStart {
+  /** The revision before the first entry. */
+  readonly revision: bigint;
+  /** True if it is unknown for a request whether alarms and permissions let it pass. */
+  readonly canHaveRefused: boolean;
+}
+
+/** Applies the entries of a range to an empty replay. */
 export function* replayUnknownStart(
   replay: Replay,
-  requests: EntryRequests,
+  requests: JudgedRequests,
   range: EntryRange,
   revisions: EntryRevisions,
   { database, corrupted }: StartDatabases,
-): Generator<number, bigint> {
+): Generator<number, ReplayedStart> {
   let found = yield* findAnchors(requests, range, database);
   if (corrupted && found.anchors.length === 0) {
     // Only Kubernetes names revisions in its requests. Without them, every key of the database would seem to be newer
@@ -34,17 +42,20 @@ export function* replayUnknownStart(
   yield* addEarlierKeys(replay, found, corrupted);
   replay.revision = BigInt(found.startRevision);
   const anchored = new AnchoredReplay(replay, found.anchors);
-  yield* requests.visit(range, (entry, request, source, segment) => {
-    anchored.apply(entry, request, source);
+  let canHaveRefused = false;
+  const apply: JudgedVisitor = (entry, request, source, segment, doubt) => {
+    anchored.apply(entry, request, source, doubt);
     revisions.set(entry, segment, replay.revision);
-  });
+    canHaveRefused ||= doubt === 'admission';
+  };
+  yield* requests.visit(range, apply, replay);
   anchored.finish();
-  return anchored.startRevision;
+  return { revision: anchored.startRevision, canHaveRefused };
 }
 
 /** Finds the revisions that the requests of Kubernetes, or a database after them, prove. */
 function* findAnchors(
-  requests: EntryRequests,
+  requests: JudgedRequests,
   range: EntryRange,
   database: LoggedDatabase | undefined,
 ): Generator<number, FoundAnchors> {
