@@ -63,6 +63,8 @@ export interface DeletedInSource {
   readonly searched: SearchedHistory;
   /** True if not all keys are searched, because the user cannot read them. */
   readonly isLimited: boolean;
+  /** All that the history has, also of keys that exist again. */
+  readonly deletions: readonly Deletion[];
   /**
    * Reads while it is iterated: first the history, then the unused pages of a snapshot, then what was deleted after a
    * file ends.
@@ -117,7 +119,7 @@ export async function findDeleted(source: Source, options: FindDeletedOptions): 
     }
   }
 
-  return { searched: { isComplete, limit, since, revision }, isLimited: parts !== undefined, keys: keys() };
+  return { searched: { isComplete, limit, since, revision }, isLimited: parts !== undefined, deletions, keys: keys() };
 }
 
 /** The number of keys whose ends are found together. */

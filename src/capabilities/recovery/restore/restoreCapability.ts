@@ -10,6 +10,7 @@ import { readObjectLinks } from '#core/writes/objectLinks';
 import { keyFromInput, namesOf, prefixFromInput } from '#report/keyInput';
 import { type Capability, field, inputOf, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, type Lines, noChange, refusedChange } from '../../clusterChange';
+import { optionName } from '../../commandText';
 import { gapSentence } from '../../completeness';
 import { describeWrite } from '../../describeWrite';
 import { revisionOfKey } from '../../keyContent';
@@ -30,6 +31,7 @@ import { bulkRestoration, type KeysRestoration, limitedText, unlistedText } from
 import { checkAfterRestoring } from './checkKept';
 import { definitionContent } from './definitionContent';
 import { fieldRestoration, revisionChoice } from './editedKey';
+import { newestOfPrefix } from './newestOfPrefix';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
 import { readFormerState, singleRestoration } from './singleRestoration';
@@ -55,6 +57,9 @@ const input = inputOf({
   ),
   field: field.text(l10n.t('Restores only this field of a Kubernetes object, such as spec.replicas.')),
   onlyDeleted: field.flag(l10n.t('Overwrites no key that exists.')),
+  allDeletions: field.flag(
+    l10n.t('For a prefix or a namespace: restores the keys of all deletions, and not only those of the newest one.'),
+  ),
   overwriteLeased: overwriteLeasedField(),
   skipValidation: skipValidationField(),
   wait: field.count(
@@ -80,6 +85,10 @@ export const restoreCapability: Capability<'cluster', Input, ClusterChange> = {
     if ((input.prefix || input.onlyDeleted) && input.field !== undefined) {
       return refusedChange(l10n.t('Nothing was written: a field can only be restored in one key that exists.'));
     }
+    if (input.allDeletions && (input.revision !== undefined || input.field !== undefined)) {
+      const other = optionName(input.revision === undefined ? 'field' : 'revision');
+      return refusedChange(l10n.t('Nothing was written: specify either {0} or {1}.', optionName('allDeletions'), other));
+    }
     const source = await openRestoreSource(cluster, input.from, context);
     return planRestore(await resolveScope(cluster, source, input, context), input, context);
   },
@@ -100,6 +109,13 @@ interface RestoreScope {
   readonly count: number;
   /** True if a state of the source is compared with the cluster. */
   readonly isState: boolean;
+}
+
+interface ChosenDeletions {
+  readonly keys: readonly FoundDeletion[];
+  /** Names the keys that are left out: as a warning, or as an offer if the request has not included them. */
+  readonly note?: string;
+  readonly offer?: string | undefined;
 }
 
 type FoundDifferences = Awaited<ReturnType<typeof findDifferences>>;
@@ -133,7 +149,7 @@ async function planRestore(scope: RestoreScope, input: Input, context: RunContex
   const { cluster, source, key, namespace, isOneKey, request, count, isState } = scope;
   const { from, onlyDeleted, overwriteLeased, skipValidation, wait = defaultWaitSeconds } = input;
   const found = await findDifferences(scope, input, context);
-  const { differences, findsDeletedKeys, searchedHistory } = found;
+  const { differences, findsDeletedKeys, searchedHistory, offer } = found;
   // A state has the namespace from before the request, and overwrites it.
   const existing = namespace && !isState ? await readKey(cluster.store, key) : undefined;
   if (existing && readObjectLinks(existing.value).isTerminating) {
@@ -147,7 +163,9 @@ async function planRestore(scope: RestoreScope, input: Input, context: RunContex
     return choice;
   }
   if (!first) {
-    const reason = nothingText(searchedHistory?.since, count, from !== undefined);
+    const reason = offer
+      ? `${l10n.t('No key of the newest deletion is missing.')} ${offer}`
+      : nothingText(searchedHistory?.since, count, from !== undefined);
     const gaps = [...notes, ...(await corruptionLines(source))];
     // If the cluster does not have the keys either, or the source can lack them, the request has failed.
     const hasFailed = count === 0 || gaps.some(Boolean);
@@ -157,12 +175,12 @@ async function planRestore(scope: RestoreScope, input: Input, context: RunContex
     return planOneKey(scope, first, input, context);
   }
   const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes, overwriteLeased, skipValidation };
-  return withCheck(cluster, await bulkRestoration(cluster, source, keys, context), wait * 1000);
+  return withCheck(cluster, withOffer(await bulkRestoration(cluster, source, keys, context), offer), wait * 1000);
 }
 
 async function findDifferences(
   { cluster, source, key, namespace, request, count, isState, etcdPrefixes }: RestoreScope,
-  { revision, onlyDeleted }: Input,
+  { revision, onlyDeleted, prefix: isPrefix, allDeletions }: Input,
   context: RunContext,
 ) {
   const selection = {
@@ -184,7 +202,13 @@ async function findDifferences(
       !compared?.listed.some(({ kind }) => kind === 'deleted'));
   const deleted = findsDeletedKeys ? await findDeleted(source, { ...selection, missingIn: cluster }) : undefined;
   const { items: found, total } = await collectPage(deleted?.keys ?? [], { limit: maxListed });
-  const { keys: missing, note } = namespace ? await deletedWith(key, found, source, context) : { keys: found };
+  let chosen: ChosenDeletions = { keys: found };
+  if (namespace && !allDeletions) {
+    chosen = await deletedWith(key, found, source, context);
+  } else if (isPrefix && !allDeletions) {
+    chosen = await newestOfPrefix(source, found, deleted?.deletions ?? [], context);
+  }
+  const { keys: missing, note, offer } = chosen;
   const searchedHistory = isState ? undefined : deleted?.searched;
   const differences = [...(compared?.listed ?? []), ...missing]
     .filter(({ kind }) => !onlyDeleted || kind === 'deleted')
@@ -195,6 +219,7 @@ async function findDifferences(
     findsDeletedKeys,
     searchedHistory,
     note,
+    offer,
     unlisted,
     isLimited: (compared ?? deleted)?.isLimited,
   };
@@ -246,7 +271,7 @@ async function deletedWith(
   found: readonly FoundDeletion[],
   source: Source,
   { signal }: RunContext,
-): Promise<{ readonly keys: readonly FoundDeletion[]; readonly note?: string }> {
+): Promise<ChosenDeletions> {
   const isNamespace = ({ key }: { readonly key: Uint8Array }) => equalBytes(key, namespace);
   // A namespace that exists again still counts, or repeating the command would restore more than the first time.
   const reader = source.kind === 'cluster' ? source.store : source.file;
@@ -301,6 +326,15 @@ async function openRestoreSource(
   const source = await openSource(name);
   await adoptPrefixes(cluster, source);
   return source;
+}
+
+/** Adds the offer of earlier deletions to a plan. */
+function withOffer(change: KeysRestoration, offer: string | undefined): KeysRestoration {
+  if (offer === undefined) {
+    return change;
+  }
+  const section = { title: l10n.t('Earlier deletions'), items: [[offer]] };
+  return { ...change, consequences: [...change.consequences, section] };
 }
 
 /**
