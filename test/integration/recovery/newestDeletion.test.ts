@@ -46,7 +46,7 @@ describe('restoring a prefix', () => {
   ];
 
   for (const [index, [name, steps, restored]] of histories.entries()) {
-    it(`brings back the newest deletion, and offers the others: ${name}`, async () => {
+    it(`brings back the newest deletion, and offers the others: ${name} @slow`, async () => {
       const prefix = `/case${index}/`;
       for (const step of steps.split(' ')) {
         if (step.startsWith('+')) {

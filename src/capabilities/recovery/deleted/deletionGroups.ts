@@ -27,6 +27,8 @@ export interface LinkedDeletion extends FoundDeletion {
   readonly links?: ObjectLinks | undefined;
   /** The last revision before its deletion was requested. */
   readonly intactAt?: bigint | undefined;
+  /** The revision of its last write before that. */
+  readonly writtenAt?: bigint | undefined;
   /** True for a finished Job whose time to live had passed. */
   readonly isExpiredJob?: boolean | undefined;
   /** Who has created the key again since it was found. Its former value is still held. */
@@ -62,7 +64,7 @@ export async function readLinks(
     .filter(({ isValueMissing }) => !isValueMissing)
     .sort((a, b) => Number(a.isTransient) - Number(b.isTransient) || Number(b.leftRevision - a.leftRevision))
     .map(deleted => ({ deleted, key: deleted.key, revision: deleted.leftRevision }));
-  const links = new Map<FoundDeletion, Pick<LinkedDeletion, 'links' | 'intactAt' | 'isExpiredJob'>>();
+  const links = new Map<FoundDeletion, Pick<LinkedDeletion, 'links' | 'intactAt' | 'writtenAt' | 'isExpiredJob'>>();
   const others = wanted.filter(({ key }) => !namespaceOfKey(key, reader.etcdPrefixes));
   for (const objects of others.length < wanted.length ? [wanted, others] : [wanted]) {
     let bytes = 0;
@@ -72,6 +74,7 @@ export async function readLinks(
         links.set(former.deleted, {
           links: readObjectLinks(value),
           intactAt: state.revision,
+          writtenAt: state.keyValue.modRevision,
           isExpiredJob: isExpiredJob(key, value, reader.etcdPrefixes),
         });
         bytes += value.length;

@@ -40,7 +40,10 @@ export function findNewestDeletion(keys: readonly LinkedDeletion[], etcdPrefixes
   const start = steps[countSteps(steps) - 1]?.first ?? 0;
   const isNewest = (key: LinkedDeletion) => start === 0 || (!key.isRemnant && revisionOf(key) >= start);
   const missed = [...groups.flatMap(group => group.keys), ...keys.filter(key => key.isRemnant && !key.isTransient)];
-  return { newest: keys.filter(key => isNewest(key) || key.isTransient), earlier: missed.filter(key => !isNewest(key)) };
+  return {
+    newest: keys.filter(key => isNewest(key) || key.isTransient),
+    earlier: missed.filter(key => !isNewest(key)),
+  };
 }
 
 function revisionOf({ leftRevision }: LinkedDeletion): number {
@@ -96,16 +99,10 @@ function countSteps(steps: readonly Step[]): number {
     const isNear = gap <= Math.min(maxGap, quietGap + 3 * usualGap + earlier.size / 8);
     // Only the last batch is smaller than the others, but it can overtake one that was sent before it.
     const isBatch = [earlier, steps[at + 2]].some(step => step !== undefined && 2 * step.size > later.size);
-    if (!isNear || !isBatch || later.keys.every(key => writtenAt(key) > earlier.last)) {
+    if (!isNear || !isBatch || later.keys.every(({ writtenAt = 0n }) => writtenAt > earlier.last)) {
       return at + 1;
     }
     usualGap = Math.max(usualGap, gap);
   }
   return steps.length;
-}
-
-/** The last write of an object with finalizers is a part of its deletion. */
-function writtenAt({ left, intactAt, leftRevision }: LinkedDeletion): number {
-  const isMarked = intactAt !== undefined && intactAt < leftRevision;
-  return Number((isMarked ? left?.createRevision : left?.modRevision) ?? 0n);
 }

@@ -87,7 +87,9 @@ export const restoreCapability: Capability<'cluster', Input, ClusterChange> = {
     }
     if (input.allDeletions && (input.revision !== undefined || input.field !== undefined)) {
       const other = optionName(input.revision === undefined ? 'field' : 'revision');
-      return refusedChange(l10n.t('Nothing was written: specify either {0} or {1}.', optionName('allDeletions'), other));
+      return refusedChange(
+        l10n.t('Nothing was written: specify either {0} or {1}.', optionName('allDeletions'), other),
+      );
     }
     const source = await openRestoreSource(cluster, input.from, context);
     return planRestore(await resolveScope(cluster, source, input, context), input, context);

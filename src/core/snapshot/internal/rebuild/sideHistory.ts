@@ -1,14 +1,11 @@
 import { firstNotBefore } from '../../../base/collections';
 import { SmallMessage } from '../smallMessages';
+import type { StoredSide } from '../wal/loggedDatabase';
 import { AlarmHistory } from './alarmHistory';
 import type { JoinedLog } from './joinedLog';
 import { LeaseHistory, leasesById } from './leaseHistory';
 import { combineOutcomes } from './outcome';
-import type { StoredTree } from './storedTree';
 import { authBuckets, UsersAndRoles } from './usersAndRoles';
-
-/** What a database has beside its keys. */
-export type StoredSide = Pick<StoredTree, 'index' | 'buckets' | 'facts'>;
 
 type AuthBase = Pick<StoredSide, 'index' | 'buckets'>;
 

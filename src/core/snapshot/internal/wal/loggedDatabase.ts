@@ -1,4 +1,4 @@
-import type { SnapshotAlarm } from '../../snapshotDescription';
+import type { SnapshotAlarm, SnapshotFacts } from '../../snapshotDescription';
 import { sizeWithoutDigest } from '../../snapshotDigest';
 import { withProgress } from '../jobs/withProgress';
 import { compactedRevision, maxMetaEntries } from '../keyIndex/buildKeyIndex';
@@ -16,12 +16,18 @@ import {
   walkOfFile,
 } from '../pages/buckets';
 import { type JobFile, readExactly } from '../pages/fileReads';
-import { leasesById } from '../rebuild/leaseHistory';
-import type { StoredSide } from '../rebuild/sideHistory';
 import { factsFrom, maxFacts } from '../survey/fileFacts';
 import { maxStoredLeases } from '../survey/storedLeases';
 import type { Span } from './loggedRequest';
 import type { KeyBytes } from './replayedKeys';
+
+/** What a database has beside its keys. */
+export interface StoredSide {
+  /** The Raft index of the last entry that was applied to it. */
+  readonly index: number;
+  readonly buckets: ReadonlyMap<string, readonly BucketEntry[]>;
+  readonly facts: SnapshotFacts;
+}
 
 /** A snapshot, or the `db` file of a member, with what connects it to a log. */
 export interface LoggedDatabase {
@@ -99,7 +105,10 @@ export function* readLoggedDatabase({ file, fileSize }: JobFile): Generator<numb
     side: { index: consistentIndex, buckets: entries, facts },
     term: Number(facts.term ?? 0n),
     compactRevision: compactedRevision(entries.get('meta') ?? []),
-    leases: [...leasesById(entries.get('lease')).keys()],
+    // The key is the ID (server/lease/lessor.go, int64ToBytes).
+    leases: (entries.get('lease') ?? []).flatMap(({ key }) =>
+      key.length === 8 ? Buffer.from(key).readBigInt64BE() : [],
+    ),
     leaseTimes: new Map(facts.leases.map(({ id, timeToLive }) => [id, timeToLive])),
     members: facts.members.map(({ id }) => id),
     alarms: facts.alarms,
