@@ -60,7 +60,7 @@ interface Options extends Readonly<Record<string, unknown>> {
 }
 
 /** Returns the values of `--output`. */
-function outputsOf({ effect, streams = {}, formats = [] }: AnyCapability): readonly string[] {
+export function outputsOf({ effect, streams = {}, formats = [] }: AnyCapability): readonly string[] {
   const reports =
     effect === 'changes' ? ['table', 'json', 'markdown'] : ['table', 'json', 'yaml', 'markdown', 'html', 'junit'];
   return [...new Set([...Object.keys(streams), ...reports, ...formats.map(({ ending }) => ending)])];

@@ -108,6 +108,36 @@ function startReusedProcess(): ChildProcess {
   });
 }
 
+/** Runs commands, one at a time, in a process whose files cannot grow beyond a limit, as on a disk that fills. */
+export interface LimitedCommandLine {
+  run(args: readonly string[]): Promise<Pick<Ended, 'code' | 'stderr'>>;
+  close(): void;
+}
+
+/** @param output The descriptor of the file that receives the standard output. */
+export function startWithFileLimit(
+  maxKibibytes: number,
+  output: number,
+  environment: Environment,
+  cwd: string,
+): LimitedCommandLine {
+  const child = fork(join(__dirname, 'commandLineProcess.js'), ['--real-output'], {
+    env: plainEnvironment(),
+    execPath: 'bash',
+    execArgv: ['-c', `ulimit -f ${maxKibibytes} && exec "$0" "$@"`, process.execPath],
+    serialization: 'advanced',
+    stdio: ['ignore', output, 'pipe', 'ipc'],
+  });
+  return {
+    run: async args => {
+      const request = { path: commandLinePath, args, environment: plainEnvironment(environment), cwd };
+      const { code, errors } = await answerOf(child, request);
+      return { code, stderr: errors.toString() };
+    },
+    close: () => void child.kill(),
+  };
+}
+
 async function answerOf(child: ChildProcess, request: CommandRequest): Promise<CommandAnswer> {
   const stderr = child.stderr as Socket;
   // An idle process must not keep the tests from ending.

@@ -9,7 +9,7 @@ import { loadBundle } from '#cli/codeCache';
 import type { CommandAnswer, CommandRequest } from './commandLine';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-const output = capture('stdout');
+const output = process.argv.includes('--real-output') ? [] : capture('stdout');
 const errors = capture('stderr');
 type Program = typeof import('#cli/program');
 let program: Program | undefined;
