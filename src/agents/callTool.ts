@@ -75,9 +75,14 @@ export async function callTool(
       const source = await host.open(configuration);
       // Only the cluster itself knows its other members.
       const membership = source.store && membershipOf(source.store, signal);
-      const { same, undecided, unresolvedHost } = await matchExcluded(configuration, agentAccess, files, membership);
+      const { same, sameId, undecided, unresolvedHost } = await matchExcluded(configuration, agentAccess, files, membership);
       if (same.length > 0) {
         throw new ToolError('This connection leads to a cluster that agents may not use.');
+      }
+      if (sameId.length > 0) {
+        throw new ToolError(
+          'This cluster has the ID of a cluster that agents may not use. If it is a different one, the user can allow its connection by name in the setting etcdscope.agents.connections.',
+        );
       }
       if (undecided.length > 0) {
         // The name of a member comes from the cluster, and this text is not marked as data.

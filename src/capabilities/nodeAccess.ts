@@ -30,6 +30,7 @@ export interface NodeAccess extends MachineQuestions {
   /**
    * Returns the marks of the user's connections that lead to one of the hosts, or to one of these client URLs.
    * @param members Empty if no member has returned the list.
+   * @param clusterId In hexadecimal, if a member has reported it.
    */
-  decideProtection(endpoints: readonly string[], members: LiveAnswer['members']): Promise<Protection>;
+  decideProtection(endpoints: readonly string[], members: LiveAnswer['members'], clusterId?: string): Promise<Protection>;
 }

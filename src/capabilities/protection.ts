@@ -13,6 +13,8 @@ export type Protection = (
 ) & {
   /** The marked connections whose own host names got no answer from the resolver. They block no other cluster. */
   readonly uncompared: readonly string[];
+  /** The marked connections whose cluster ID is unknown. They block no other cluster either. */
+  readonly withoutId?: readonly string[];
 };
 
 /** Returns a connection with the marks that it has from others. An earlier doubt is replaced. */
@@ -23,12 +25,20 @@ export function withProtection(
   return { ...configuration, ...protection?.marks, ...(protection?.doubt && { protectionDoubt: protection.doubt }) };
 }
 
-/** Returns true if a change must be confirmed as on production: the cluster is production, or it can be. */
+/** Returns the marked connections whose names confirm a change, because the cluster can be theirs. */
+export function listNamesToConfirm(doubt: ProtectionDoubt | undefined): readonly string[] {
+  return [...new Set([...(doubt?.production ?? []), ...(doubt?.sameId ?? [])])];
+}
+
+/**
+ * Returns true if a change must be confirmed as on production: the cluster is production, it can be, or it has the ID
+ * of a marked cluster.
+ */
 export function mayBeProduction({
   production,
   protectionDoubt,
 }: Pick<ConnectionConfiguration, 'production' | 'protectionDoubt'>): boolean {
-  return production === true || (protectionDoubt?.production.length ?? 0) > 0;
+  return production === true || listNamesToConfirm(protectionDoubt).length > 0;
 }
 
 /** @throws EtcdscopeError `store.readOnly`, or `store.protectionUnknown` if the cluster can be read-only. */
@@ -48,8 +58,15 @@ export function refuseIfReadOnly(configuration: ConnectionConfiguration): void {
 
 export function unknownProtectionError(
   connectionId: string,
-  { readOnly, production, unresolvedHost }: ProtectionDoubt,
+  { readOnly, production, unresolvedHost, sameId = [] }: ProtectionDoubt,
 ): EtcdscopeError {
+  if (readOnly.length + production.length === 0) {
+    return new EtcdscopeError('store.protectionUnknown', {
+      connectionId,
+      reason: 'sameId',
+      protectedBy: sameId.join(', '),
+    });
+  }
   const isReadOnly = readOnly.length > 0;
   return new EtcdscopeError('store.protectionUnknown', {
     connectionId,

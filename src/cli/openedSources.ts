@@ -7,15 +7,17 @@ import type { Source } from '#capabilities/source';
 import { getOrCreate } from '#core/base/collections';
 import { EtcdscopeError, hasCode, throwUnless } from '#core/base/errors';
 import { isRemoteOrPipe, stdinPath } from '#core/base/remotePath';
+import { stateFolder } from '#core/base/stateRecords';
 import type { DumpFormat } from '#core/inspection/keyDump';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { KnownConnection } from '#report/errors/knownConnections';
-import { describeDoubt, describeUncompared } from '#report/protectionTexts';
+import { describeDoubt, describeUncompared, describeUnknownId } from '#report/protectionTexts';
 import { defaultEndpoint } from '#sources/etcdctl/givenCluster';
 import { readUser } from '#sources/etcdctl/givenSettings';
 import type { TemporaryFolder } from '#sources/files/temporaryFolder';
 import { openClusterSource } from '#sources/openCluster';
 import type { DigestTiming } from '#sources/openFileSource';
+import { rememberClusterId } from '#sources/protection/clusterIds';
 import { decideProtection } from '#sources/protection/decideProtection';
 import { membershipOf } from '#sources/protection/matchCluster';
 import type { PodApprover } from '#sources/tunnels/certificatePod';
@@ -37,6 +39,8 @@ interface ClusterUse {
   readonly purpose: 'read' | 'plan' | 'change';
   /** True for the cluster that the options name. The password in the options is never sent to a different cluster. */
   readonly isMain: boolean;
+  /** True for a connection of the settings. The ID of its cluster is remembered. */
+  readonly isSaved?: boolean;
 }
 
 /** How the person who runs a command is informed and asked. Agents and completion have none of this. */
@@ -88,7 +92,7 @@ export class OpenedSources {
     const [name] = connection;
     const use: ClusterUse = { purpose: isReadOnly ? 'read' : 'change', isMain: true };
     if (name !== undefined) {
-      return this.cluster(await settingsConnection(name, this.options), use);
+      return this.cluster(await settingsConnection(name, this.options), { ...use, isSaved: true });
     }
     return usesDefaultEndpoint(this.options)
       ? this.defaultCluster(use)
@@ -142,7 +146,7 @@ export class OpenedSources {
       existsSync(name) ||
       /[\\/]|\.(db|gz|tar|tgz|zip|jsonl?|ya?ml)$/.test(name)
       ? this.files([name, ...others])
-      : this.cluster(await settingsConnection(name, this.options), { purpose: 'read', isMain: false });
+      : this.cluster(await settingsConnection(name, this.options), { purpose: 'read', isMain: false, isSaved: true });
   }
 
   async files(paths: readonly string[], digest?: DigestTiming): Promise<OpenedSource> {
@@ -216,7 +220,7 @@ export class OpenedSources {
     ).path;
   }
 
-  async cluster(named: ConnectionConfiguration, { purpose, isMain }: ClusterUse): Promise<OpenedSource> {
+  async cluster(named: ConnectionConfiguration, { purpose, isMain, isSaved }: ClusterUse): Promise<OpenedSource> {
     const { tlsServerName: serverName } = this.options;
     const given = isMain && serverName ? { ...named, tls: { ...named.tls, serverName } } : named;
     const { name, kubectl } = given;
@@ -250,11 +254,19 @@ export class OpenedSources {
       }
       return open(given);
     });
+    if (isSaved && !(await rememberClusterId(given, first.store)) && (given.readOnly || given.production)) {
+      this.person.warn?.(
+        `The cluster ID of '${name}' could not be saved in ${stateFolder()}, so other commands can miss its marks at a different address. Set XDG_STATE_HOME to a folder that you can write to.`,
+      );
+    }
     const protection = await decideProtection(given, entries, membershipOf(first.store, this.signal));
     // It gets the name of the connection that protects it, which is the one to type.
     const marked = { ...withProtection(given, protection), name: protection.marks?.protectedBy ?? name };
     if (protection.uncompared.length > 0) {
       this.person.warn?.(describeUncompared(protection.uncompared));
+    }
+    if (protection.withoutId) {
+      this.person.warn?.(describeUnknownId(protection.withoutId));
     }
     if (protection.doubt) {
       refuseIfReadOnly(marked);

@@ -102,7 +102,7 @@ async function createHost(
     }
     const isMain = isFromFlags ? own.includes(configuration) : names.length === 1;
     // The client is not read-only, because changes cannot be planned with such a client. No tool applies a plan.
-    const source = await sources.cluster(configuration, { purpose: 'plan', isMain });
+    const source = await sources.cluster(configuration, { purpose: 'plan', isMain, isSaved: !own.includes(configuration) });
     // If the cluster is restored or replaced, the next call connects again.
     source.store?.history.onDidEnd(() => forget(configuration, source));
     return source;

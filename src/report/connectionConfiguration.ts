@@ -91,6 +91,8 @@ export interface ProtectionDoubt {
   readonly production: readonly string[];
   /** The name of the cluster whose lookup got no answer. Without one, the member list is missing. */
   readonly unresolvedHost?: string | undefined;
+  /** The marked connections that have only the cluster ID in common with it. They refuse no change. */
+  readonly sameId?: readonly string[];
 }
 
 /** The fields of a connection that decide which cluster it reaches. */

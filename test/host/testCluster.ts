@@ -8,6 +8,7 @@ import { openEtcd } from '#core/etcd/openEtcd';
 import { extensionId } from '#manifest/ids';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { assertSome, eventually } from '#test/support/eventually';
+import { pretendOtherCluster } from '#test/support/otherClusterId';
 import { startTcpProxy } from '#test/support/tcpProxy';
 import { uriFromKey } from '#vscode/shared/targets/keyUri';
 import { setConnections, untilConnected } from './testConnections';
@@ -30,7 +31,7 @@ export const portOf = ({ endpoints: [endpoint = ''] }: RunningEtcd) => Number(ne
 
 /**
  * Starts an etcd and connects the window to it, as `writable`, as `frozen` (read-only) and as `production`. The last
- * two go through proxies, which the cluster does not know of: otherwise, their marks would also apply to the first.
+ * two go through proxies, and count as clusters of their own: otherwise, their marks would also apply to the first.
  */
 export async function startTestCluster(): Promise<TestCluster> {
   const etcd = await startEtcd();
@@ -38,6 +39,8 @@ export async function startTestCluster(): Promise<TestCluster> {
   const { endpoints } = etcd;
   const proxies = await Promise.all([startTcpProxy(portOf(etcd)), startTcpProxy(portOf(etcd))]);
   const [frozen, production] = proxies.map(({ port }) => [`http://127.0.0.1:${port}`]) as [string[], string[]];
+  pretendOtherCluster(frozen);
+  pretendOtherCluster(production);
   await vscode.extensions.getExtension(extensionId)?.activate();
   const connections = [
     { id: 'writable', name: 'Writable', endpoints },

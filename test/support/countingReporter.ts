@@ -2,6 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import Mocha from 'mocha';
 import { abandonWaits } from './eventually';
 import { skipReason } from './skip';
+import { isolateState } from './stateFolder';
 import { type SuiteReport, writeSuiteReport } from './suiteReport';
 import { followTests } from './undoAtEnd';
 
@@ -23,6 +24,7 @@ export default class CountingReporter extends Mocha.reporters.Spec {
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
     super(runner, options);
     followTests(runner);
+    isolateState(runner);
     const { EVENT_TEST_BEGIN, EVENT_TEST_END, EVENT_TEST_PASS, EVENT_TEST_FAIL, EVENT_TEST_PENDING } =
       Mocha.Runner.constants;
     const { EVENT_HOOK_END, EVENT_RUN_END } = Mocha.Runner.constants;

@@ -95,14 +95,14 @@ export async function openNodes({
       clusters.push(cluster);
       return cluster;
     },
-    decideProtection: (endpoints, members) => {
+    decideProtection: (endpoints, members, clusterId = '0') => {
       const given = { id: repairConnectionId, name: hosts[0] ?? ownName, endpoints, ssh: toSshField(hosts) };
       const listed = members.map(({ name, clientUrl, peerUrl }) => ({
         name,
         clientUrls: clientUrl ? [clientUrl] : [],
         peerUrls: [peerUrl],
       }));
-      return decideProtection(given, connections(), { listMembers: async () => listed });
+      return decideProtection(given, connections(), { clusterId: BigInt(`0x${clusterId}`), listMembers: async () => listed });
     },
     close: async () => {
       await Promise.all(clusters.map(cluster => cluster.close()));

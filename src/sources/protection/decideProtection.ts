@@ -16,7 +16,8 @@ export async function decideProtection(
   membership: Membership,
 ): Promise<Protection> {
   const stricter = entries.filter(each => !each.file && addsMark(each, given));
-  const { same, undecided, unresolved, unresolvedHost } = await matchCluster(given, stricter, membership);
+  const match = await matchCluster(given, stricter, membership);
+  const { same, unresolvedHost } = match;
   const production = same.find(each => each.production);
   const readOnly = same.find(each => each.readOnly);
   const source = readOnly ?? production;
@@ -27,20 +28,28 @@ export async function decideProtection(
   };
   const known = { ...given, ...marks };
   // Nothing is stricter than read-only.
-  const possible = known.readOnly ? [] : undecided.filter(each => addsMark(each, known));
+  const stillStricter = (connections: readonly ConnectionConfiguration[]) =>
+    known.readOnly ? [] : connections.filter(each => addsMark(each, known));
+  const possible = stillStricter(match.undecided);
   const namesOf = (connections: readonly ConnectionConfiguration[]) => [
     ...new Set(connections.map(({ name }) => name || given.name)),
   ];
-  const uncompared = namesOf(unresolved);
-  if (possible.length > 0) {
+  const sameId = namesOf(stillStricter(match.sameId));
+  const withoutId = namesOf(stillStricter(match.withoutId));
+  const gaps = {
+    uncompared: namesOf(match.unresolved.filter(each => !match.sameId.includes(each))),
+    ...(withoutId.length > 0 && { withoutId }),
+  };
+  if (possible.length > 0 || sameId.length > 0) {
     const doubt = {
       readOnly: namesOf(possible.filter(each => each.readOnly)),
       production: known.production ? [] : namesOf(possible.filter(each => each.production)),
       unresolvedHost,
+      ...(sameId.length > 0 && { sameId }),
     };
-    return { state: 'unknown', marks, doubt, uncompared };
+    return { state: 'unknown', marks, doubt, ...gaps };
   }
-  return marks ? { state: 'marked', marks, uncompared } : { state: 'unmarked', uncompared };
+  return marks ? { state: 'marked', marks, ...gaps } : { state: 'unmarked', ...gaps };
 }
 
 function addsMark(other: ConnectionConfiguration, own: ConnectionConfiguration): boolean {

@@ -1,4 +1,4 @@
-/** Finds the connections that lead to the same cluster, by comparing addresses. It connects to none of them. */
+/** Finds the connections that lead to the same cluster, by comparing addresses, and those that have its ID. */
 
 import { networkInterfaces } from 'node:os';
 import { LRUCache } from 'lru-cache';
@@ -7,7 +7,8 @@ import { isLoopback } from '#core/base/localAddresses';
 import { parseEndpoints } from '#core/etcd/endpoint';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { ClusterMember } from '#core/etcd/memberStatus';
-import { type ConnectionAddress, describeAddress, sshHosts } from '#report/connectionConfiguration';
+import { type ConnectionAddress, type ConnectionConfiguration, describeAddress, sshHosts } from '#report/connectionConfiguration';
+import { findClusterIds } from './clusterIds';
 import { lookUpHost } from './lookUpHost';
 
 export type MemberAddresses = Pick<ClusterMember, 'name' | 'clientUrls' | 'peerUrls'>;
@@ -20,7 +21,13 @@ export interface Membership {
 }
 
 export function membershipOf(store: EtcdReader, signal?: AbortSignal): Membership {
-  return { clusterId: store.history.known?.clusterId, listMembers: () => store.members({ signal }) };
+  return {
+    // The member list can be the first answer that has the ID.
+    get clusterId() {
+      return store.history.known?.clusterId;
+    },
+    listMembers: () => store.members({ signal }),
+  };
 }
 
 export interface ClusterMatch<Entry> {
@@ -32,6 +39,10 @@ export interface ClusterMatch<Entry> {
   readonly unresolvedHost?: string | undefined;
   /** Those that count as different, although the resolver gave no answer for their own names. */
   readonly unresolved: readonly Entry[];
+  /** Those that have only the cluster ID in common. Clusters that were set up with the same flags have that too. */
+  readonly sameId: readonly Entry[];
+  /** Those that count as different, although their cluster ID is unknown. */
+  readonly withoutId: readonly Entry[];
 }
 
 /** Milliseconds. Other connections can belong to a network that is not reachable now, and must not hold up this one. */
@@ -50,13 +61,13 @@ const knownPairs = new LRUCache<string, true>({ max: 1000 });
  * @param membership That of `given`. Without it, only endpoints are compared, and nothing is `undecided`.
  * @throws EtcdscopeError `cancelled`, and the error of a cluster that cannot be reached at all.
  */
-export async function matchCluster<Entry extends ConnectionAddress>(
+export async function matchCluster<Entry extends ConnectionConfiguration>(
   given: ConnectionAddress,
   candidates: readonly Entry[],
   membership?: Membership,
 ): Promise<ClusterMatch<Entry>> {
   if (candidates.length === 0) {
-    return { same: [], undecided: [], unresolved: [] };
+    return { same: [], undecided: [], unresolved: [], sameId: [], withoutId: [] };
   }
   // The names of the cluster come first, because lookups that hang would keep theirs from starting.
   const cluster = membership
@@ -87,7 +98,23 @@ export async function matchCluster<Entry extends ConnectionAddress>(
       unresolved.push(candidate);
     }
   }
-  return { same, undecided, unresolved, unresolvedHost };
+  const different = candidates.filter(each => !same.includes(each) && !undecided.includes(each));
+  return { same, undecided, unresolved, unresolvedHost, ...(await compareIds(membership?.clusterId, different)) };
+}
+
+async function compareIds<Entry extends ConnectionConfiguration>(
+  clusterId: bigint | undefined,
+  candidates: readonly Entry[],
+): Promise<Pick<ClusterMatch<Entry>, 'sameId' | 'withoutId'>> {
+  // kine and a gRPC proxy report the ID 0, which identifies nothing.
+  if (clusterId === undefined || clusterId === 0n) {
+    return { sameId: [], withoutId: [] };
+  }
+  const ids = await Promise.all(candidates.map(findClusterIds));
+  return {
+    sameId: candidates.filter((_, index) => ids[index]?.includes(clusterId)),
+    withoutId: candidates.filter((_, index) => ids[index]?.length === 0),
+  };
 }
 
 interface Addresses {

@@ -2,9 +2,13 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '#core/base/bytes';
 import { commands } from '#manifest/commands';
+import { runCommandLine } from '#test/support/commandLine';
 import { type DisturbedCluster, startDisturbedCluster } from '#test/support/disturbedCluster';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { type RunningProxy, startProxy } from '#test/support/etcd/startProxy';
 import { eventually } from '#test/support/eventually';
+import { pretendOtherCluster } from '#test/support/otherClusterId';
+import { temporaryFile } from '#test/support/temporaryFolder';
 import { answering, collectIn, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { closeEditors, openEditor, type, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -51,12 +55,69 @@ describe('a second connection to a protected cluster', () => {
   });
 });
 
+describe('a connection with the cluster ID of a marked one', () => {
+  let etcd: RunningEtcd;
+  let gateway: RunningProxy;
+
+  before(async () => {
+    etcd = await startEtcd();
+    gateway = await startProxy(etcd, 'gateway');
+  });
+  after(async () => {
+    await closeEditors();
+    await setConnections(undefined);
+    await gateway?.stop();
+    await etcd?.stop();
+  });
+
+  const live = () => ({ id: 'live', name: 'Live', endpoints: [gateway.endpoint], readOnly: true });
+  const stored = async (key: string) => (await etcd.etcdctl(['get', key, '--print-value-only'])).trim();
+
+  it('asks for the name before a save and a deletion', async function () {
+    skipIfPackaged(this);
+    await etcd.etcdctl(['put', '/a', 'old']);
+    await setConnections([live(), { id: 'member', name: 'Member', endpoints: etcd.endpoints }]);
+    await untilConnected('member');
+    const document = await openEditor(uriOf('/a', 'member'));
+    await type(document, 'new');
+    const answers = [undefined, 'Live', 'Member'];
+    const prompts: string[] = [];
+    scriptDialogs({
+      warning: async (_: string, __: object, button: string) => button,
+      input: async ({ prompt = '' }: vscode.InputBoxOptions) => {
+        prompts.push(prompt);
+        return answers.shift();
+      },
+    });
+    assert.equal(await document.save(), false);
+    assert.equal(await stored('/a'), 'old');
+    assert.equal(await document.save(), true);
+    await vscode.commands.executeCommand(commands.deleteKey, { connectionId: 'member', key: bytesFromText('/a') });
+    assert.deepEqual([await stored('/a'), answers], ['new', []]);
+    assert.match(prompts[0] ?? '', /same ID as 'Live'/);
+  });
+
+  it('is known to the command line, if only the window has opened the marked one', async () => {
+    await setConnections([]);
+    await setConnections([live()]);
+    await untilConnected('live');
+    // With a user, the command line does not ask the gateway itself.
+    const settings = temporaryFile(
+      bytesFromText(JSON.stringify({ 'etcdscope.connections': [{ ...live(), username: 'root' }] })),
+    );
+    const args = ['put', '/b', '1', '--yes', `--endpoints=${etcd.endpoints}`, `--settings=${settings}`];
+    assert.match((await runCommandLine(args)).stderr, /same ID as 'Live'/);
+    assert.equal(await stored('/b'), '');
+  });
+});
+
 describe('a connection whose cluster cannot be identified', () => {
   const lateMembers = { method: 'Cluster/MemberList', failure: 'timeout' } as const;
   let cluster: DisturbedCluster;
 
   before(async () => {
     cluster = await startDisturbedCluster();
+    pretendOtherCluster(far.endpoints);
   });
   afterEach(() => cluster.disturb(undefined));
   after(async () => {

@@ -11,6 +11,7 @@ import { type DisturbedCluster, startDisturbedCluster } from '#test/support/dist
 import { rejectsWith } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
 import { withMcpServer } from '#test/support/mcpClient';
+import { pretendOtherCluster } from '#test/support/otherClusterId';
 import { undoAtEnd } from '#test/support/undoAtEnd';
 
 const lateMembers = { method: 'Cluster/MemberList', failure: 'timeout' } as const;
@@ -40,6 +41,7 @@ describe('the protection of a cluster', function () {
   before(async () => {
     cluster = await startDisturbedCluster();
     otherMember = cluster.endpoints.slice(1, 2);
+    pretendOtherCluster([...elsewhere, 'http://192.0.2.1:12379', 'http://far.test:2379']);
   });
   afterEach(() => cluster.disturb(undefined));
   after(() => cluster?.stop());
@@ -126,6 +128,7 @@ describe('the protection of a cluster', function () {
     const named = connection('prod', [cluster.endpoints[2]?.replace('127.0.0.1', 'prod.test') ?? ''], {
       production: true,
     });
+    pretendOtherCluster(named.endpoints);
     const marked = { state: 'marked', marks: { protectedBy: 'prod', production: true }, uncompared: [] };
     resolveAs({ 'prod.test': '127.0.0.1' });
     assert.deepEqual(await decide(app, named), marked);

@@ -154,7 +154,7 @@ describe('etcdscope repair on real nodes', function () {
 
   it('continues without a member list only after the names of the connections that can protect the cluster', async () => {
     await nodes.reset(1);
-    const connections = [{ name: 'frozen', endpoints: ['https://192.0.2.1:2379'], readOnly: true }];
+    const connections = [{ name: 'frozen', endpoints: ['https://127.0.0.1:1'], readOnly: true }];
     await writeFile(join(nodes.share, 'settings.json'), JSON.stringify({ 'etcdscope.connections': connections }));
     await nodes.on('cp1', corruptDatabase);
     const args = '--ssh cp1 --yes --settings /share/settings.json';

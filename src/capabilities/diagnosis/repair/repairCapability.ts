@@ -14,7 +14,7 @@ import { type Capability, field, inputOf } from '../../capability';
 import type { ApplyContext } from '../../clusterChange';
 import { type ChangeButton, isPlanTooOld, type LongChange, type LongOutcome, tooOldOutcome } from '../../longChange';
 import type { NodeAccess } from '../../nodeAccess';
-import type { Protection } from '../../protection';
+import { listNamesToConfirm, type Protection } from '../../protection';
 import { abandonRepair, describeAbandoning, planAbandoning } from './abandonChange';
 import { carryOutRepair, isSettled, type RepairProposal, type RunListener, runSteps } from './carryOutRepair';
 import { listSurprises, losesWrites, type PreparedAction, prepareAction } from './prepareAction';
@@ -248,7 +248,7 @@ async function offer({ access }: NodeSession, survey: Survey, offered: Offer): P
   }
   const plannedAt = Date.now();
   // A broken cluster often cannot list its members, so a person may continue even if it can be read-only.
-  const doubted = doubt && [...new Set([...doubt.readOnly, ...doubt.production])].join(',');
+  const doubted = doubt && [...new Set([...doubt.readOnly, ...listNamesToConfirm(doubt)])].join(',');
   const mustType = [marks?.protectedBy, doubted, textForLoss].filter(Boolean).join('/') || undefined;
   const warning = doubt && describeDoubt(doubt);
   const summary = presentItems([warning, ...offered.summary]);
@@ -305,5 +305,5 @@ function findProtection(access: NodeAccess, { diagnosis, machines }: Survey): Pr
       ...(profile.flags.get('advertise-client-urls')?.split(',') ?? []),
     ]),
   ];
-  return access.decideProtection(endpoints, members);
+  return access.decideProtection(endpoints, members, diagnosis.cluster.main?.clusterId);
 }

@@ -23,6 +23,10 @@ export function connectionLine(configuration: ConnectionConfiguration): string {
   if (production) {
     return l10n.t('PRODUCTION: {0}', where);
   }
+  const { production: possible = [], sameId } = configuration.protectionDoubt ?? {};
+  if (sameId && possible.length === 0) {
+    return l10n.t("SAME CLUSTER ID AS '{0}': {1}", shortened(sameId.join(', ')), where);
+  }
   return mayBeProduction(configuration) ? l10n.t('POSSIBLY PRODUCTION: {0}', where) : l10n.t('Connection: {0}', where);
 }
 

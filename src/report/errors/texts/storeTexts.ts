@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { kineSentence } from '../../kineSentence';
 import { numberText, withSuggestion } from '../../messageText';
 import { nameCommand } from '../../nameCommand';
-import { describeDoubt } from '../../protectionTexts';
+import { describeDoubt, describeSameId } from '../../protectionTexts';
 import { type ErrorSubject, type ErrorTexts, ending, reportedReason, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about calls to a cluster. */
@@ -45,7 +45,7 @@ export function storeTexts(): ErrorTexts<
         const isReadOnly = fact('reason') === 'readOnly';
         return sentences(
           l10n.t('Nothing was changed on {cluster}.', { cluster }),
-          describeDoubt({ readOnly: isReadOnly ? names : [], production: names, unresolvedHost: fact('host') }),
+          fact('reason') === 'sameId' ? describeSameId(names) : describeDoubt({ readOnly: isReadOnly ? names : [], production: names, unresolvedHost: fact('host') }),
           isReadOnly
             ? l10n.t('Try again later, or with a user who may list the members.')
             : l10n.t('Try again, and confirm the change as you would on production.'),

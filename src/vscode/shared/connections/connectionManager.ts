@@ -114,6 +114,9 @@ export class ConnectionManager implements Connections, Disposable {
     if (protection.uncompared.length > 0) {
       this.log.info(`Connection ${id} was compared by name only with ${protection.uncompared.join(', ')}`);
     }
+    if (protection.withoutId) {
+      this.log.info(`Connection ${id} was compared by address only with ${protection.withoutId.join(', ')}`);
+    }
     this.protections.set(id, protection);
     this.applyEntries();
   }

@@ -1,7 +1,9 @@
 import type * as vscode from 'vscode';
+import { stateFolder } from '#core/base/stateRecords';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { createOpenConnection } from '#sources/openConnection';
 import type { OpenConnection } from '#sources/openedConnection';
+import { rememberClusterId } from '#sources/protection/clusterIds';
 import type { Log } from '../log';
 import { callTimeoutSeconds } from '../settings';
 import type { ConnectionSecrets } from './connectionSecrets';
@@ -33,5 +35,9 @@ export async function openClusterConnection(
     callTimeoutSeconds,
     remoteTools: async remote => ({ ...remoteTools(remote, log, secrets, store), podApprover: podApprover(settings) }),
   });
-  return keepClock(globalState, configuration.id, await open(configuration, options));
+  const opened = await open(configuration, options);
+  if (!(await rememberClusterId(configuration, opened.source.store))) {
+    log.info(`The cluster ID of ${configuration.id} could not be saved in ${stateFolder()}. Only this window knows it`);
+  }
+  return keepClock(globalState, configuration.id, opened);
 }
