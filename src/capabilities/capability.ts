@@ -65,7 +65,7 @@ export interface RunContext extends Pick<InspectionReadOptions, 'signal' | 'decr
    * Asks for a new password, twice. It is no input field, because those appear in lists of processes and in the history
    * of a shell.
    */
-  readonly askNewPassword?: (user: string) => Promise<string | undefined>;
+  readonly askNewPassword?: (user: string, configuration: Source['configuration']) => Promise<string | undefined>;
   /**
    * Opens what an input field of the type `source` names: a snapshot, a write-ahead log or a connection. The front end
    * closes it.

@@ -42,7 +42,7 @@ export interface Host {
   /** Returns the standard input; undefined if there is none. */
   readPipe(maxBytes: number): Promise<Uint8Array | undefined>;
   /** Returns undefined if nobody can be asked. */
-  askNewPassword(user: string): Promise<string | undefined>;
+  askNewPassword(user: string, configuration: Source['configuration']): Promise<string | undefined>;
   /** Returns undefined if the reader of the answer may see secrets. */
   createConcealer(source: Source): Concealer | undefined;
 }

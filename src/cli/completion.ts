@@ -10,6 +10,7 @@ import { keyText } from '#core/keyspace/keyText';
 import { listLevel } from '#core/keyspace/listLevel';
 import { prefixFromInput } from '#report/keyInput';
 import { OpenedSources } from './openedSources';
+import { guardByRefusing } from './passwordGuard';
 import type { Session } from './session';
 import { readSettings } from './sourceOptions';
 import { spellings } from './spellings';
@@ -137,7 +138,7 @@ async function withSource(
   list: (source: Source, signal: AbortSignal) => Promise<readonly string[]>,
 ): Promise<readonly string[]> {
   const signal = AbortSignal.timeout(maxWait);
-  const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal);
+  const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal, { guardPassword: guardByRefusing });
   try {
     return await list(await sources.main(true), signal);
   } finally {

@@ -64,9 +64,16 @@ export async function collectDiagnostics(paths: readonly string[], session: Sess
   const reached = connections.map(sourcesOfConnection);
   const { tls, username } =
     (connections.length === 1 && connections[0]) || readLogin(readGivenForTunnel(options), resolve);
+  const password = passwordFor({ username }, options);
+  if (username && password) {
+    // The members of a node get the password only over TLS.
+    for (const direct of connections.filter(each => sourcesOfConnection(each).endpoints)) {
+      await session.guardPassword(direct, username);
+    }
+  }
   const sources = {
     isOnNode,
-    login: { tls, username, password: passwordFor({ username }, options) },
+    login: { tls, username, password },
     paths: [...paths.filter(path => path !== '-'), ...snapshot, ...wal],
     texts: readsPipe ? [{ name: 'stdin', content: addAbortSignal(signal, process.stdin) }] : [],
     hosts: [...hosts, ...reached.flatMap(each => each.hosts ?? [])],

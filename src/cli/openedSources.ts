@@ -24,6 +24,7 @@ import type { PodApprover } from '#sources/tunnels/certificatePod';
 import type { RemoteCredentials, RemoteTools } from '#sources/tunnels/openRemote';
 import type { SudoPasswords } from '#sources/tunnels/sudoPasswords';
 import { passwordFor, readGiven, readTimeouts } from './etcdctlOptions';
+import { guardBySpelling, type PasswordGuard } from './passwordGuard';
 import {
   flagConnection,
   namesCluster,
@@ -49,6 +50,8 @@ interface Person {
   readonly reviewSettings?: () => void;
   readonly warn?: (sentence: string) => void;
   readonly podApprover?: PodApprover;
+  /** By default, that of a script. */
+  readonly guardPassword?: PasswordGuard;
   readonly sudo?: SudoPasswords;
 }
 
@@ -225,6 +228,9 @@ export class OpenedSources {
     const given = isMain && serverName ? { ...named, tls: { ...named.tls, serverName } } : named;
     const { name, kubectl } = given;
     const username = kubectl?.passwordFrom === undefined ? given.username : undefined;
+    if (given.username !== undefined) {
+      await (this.person.guardPassword ?? guardBySpelling)(given, given.username);
+    }
     const password =
       username &&
       ((isMain ? passwordFor(given, this.options) : undefined) ??

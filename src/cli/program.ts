@@ -139,6 +139,7 @@ function createProgram(session: Session): Program {
         kubeContext,
         usesKubectl: isKubectlPlugin || kubeconfig !== undefined,
         sendsPassword,
+        isUnattended: command.opts().yes === true,
       };
     });
   addHiddenFlags(program);

@@ -12,6 +12,7 @@ import type { SudoQuestion } from '#sources/tunnels/sudoPasswords';
 import type { ProgramTools } from '#sources/tunnels/tunnelPrograms';
 import { reviewOptions } from './etcdctlOptions';
 import { OpenedSources } from './openedSources';
+import { guardByAsking, guardBySpelling, type PasswordGuard } from './passwordGuard';
 import { terminalPodApprover } from './podApprover';
 import { type SourceOptions, usesDefaultEndpoint } from './sourceOptions';
 import { Terminal, UsageError } from './terminal';
@@ -61,6 +62,10 @@ export class Session {
       this.controller.abort();
     }
   });
+  private readonly askAboutPassword = guardByAsking(this.terminal, this.signal);
+  /** Every password that a command sends to etcd passes this first. */
+  readonly guardPassword: PasswordGuard = (configuration, user) =>
+    (this.terminal.canAsk && !this.options.isUnattended ? this.askAboutPassword : guardBySpelling)(configuration, user);
   /** For ssh. It asks its own questions in the terminal. */
   readonly programs = {
     sudo: {
@@ -91,6 +96,7 @@ export class Session {
       reviewSettings: () => this.reviewSettings(),
       warn: terminal.warn,
       podApprover: terminalPodApprover(options, terminal, signal),
+      guardPassword: this.guardPassword,
       sudo: this.programs.sudo,
     });
     return this.opened;

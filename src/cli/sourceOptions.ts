@@ -14,6 +14,7 @@ import {
   isSchemeUnknown,
   readEndpoints,
   readLogin,
+  readSpelledEndpoints,
 } from '#sources/etcdctl/givenCluster';
 import type { Flags } from '#sources/etcdctl/givenSettings';
 import { connectionNamed } from '#sources/settings/connectionNamed';
@@ -41,12 +42,19 @@ export interface SourceOptions extends Flags {
   readonly settings?: string;
   /** True if the command sends the password of a user that it adds or changes. */
   readonly sendsPassword?: boolean;
+  /** True if `--yes` says that nobody is there to answer, although there can be a terminal. */
+  readonly isUnattended?: boolean;
   /** True if only a password and time limits may come from the variables of etcdctl. */
   readonly ignoresVariables?: boolean;
 }
 
 export async function readSettings({ settings }: SourceOptions): Promise<UserSettings> {
-  return readUserSettings(settings || undefined);
+  const found = await readUserSettings(settings || undefined);
+  const connections = found.connections.map(each => ({
+    ...each,
+    spelledEndpoints: found.spelledEndpoints?.get(each.id) ?? [],
+  }));
+  return { ...found, connections };
 }
 
 /** Returns the connections of all settings files, also the invalid ones. Their marks protect their clusters. */
@@ -97,11 +105,12 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
     throw new UsageError('Give only one of --ssh and --kube-context.');
   }
   const finders = () => import('#sources/tunnels/index');
+  const spelledEndpoints = readSpelledEndpoints(settings);
   if (ssh !== undefined) {
-    return (await finders()).connectionThroughSsh(ssh, { given, signal });
+    return { ...(await (await finders()).connectionThroughSsh(ssh, { given, signal })), spelledEndpoints };
   }
   return context === undefined
-    ? { id: 'cluster', name, endpoints, ...given }
+    ? { id: 'cluster', name, endpoints, spelledEndpoints, ...given }
     : (await finders()).connectionThroughKubectl({ context, ...(namespace && { namespace }) }, { given, signal });
 }
 

@@ -37,7 +37,10 @@ export function createTerminalHost(session: Session, { title, values, auditLogs 
     examineNodes: configuration =>
       examineNodes(configuration, { programs: { ...programs, sudo, isUnattended: true }, signal }),
     readPipe: maxBytes => terminal.readPipe(maxBytes, signal),
-    askNewPassword: user => askNewPassword(terminal, user),
+    askNewPassword: async (user, configuration) => {
+      await session.guardPassword(configuration, user);
+      return askNewPassword(terminal, user);
+    },
     createConcealer: () => undefined,
   };
 }

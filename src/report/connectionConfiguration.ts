@@ -23,6 +23,8 @@ export interface ConnectionConfiguration {
   readonly name: string;
   /** `http(s)://host:port`, at least one; empty for a snapshot. */
   readonly endpoints: readonly string[];
+  /** The endpoints before which the user has written `http://`. Only the command line sets it, never the settings. */
+  readonly spelledEndpoints?: readonly string[];
   /** The `--listen-metrics-urls` of the members, for those whose client port serves no metrics. */
   readonly metricsEndpoints?: readonly string[];
   /** What is read instead of a cluster. Never part of the setting. */

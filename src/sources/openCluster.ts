@@ -20,7 +20,7 @@ export type ClusterSecrets = { readonly [Kind in SecretKind]?: string | undefine
 
 /**
  * Connects to a cluster.
- * @param secrets A password is sent even without TLS, as etcdctl does. The caller decides whether that is acceptable.
+ * @param secrets A password is sent even without TLS. The caller asks `permitPassword` first.
  * @throws EtcdscopeError the errors of `openEtcd`, and `file.unreadable` for a certificate.
  */
 export async function openClusterSource(

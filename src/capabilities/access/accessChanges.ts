@@ -77,7 +77,7 @@ function accessChange<Input>(
           typingPrompt: l10n.t('This can lock out clients. Type {0} to confirm.', nameToType(configuration)),
         }),
         apply: async ({ signal, writer }) => {
-          const password = passwordOf === undefined ? '' : await context.askNewPassword?.(passwordOf);
+          const password = passwordOf === undefined ? '' : await context.askNewPassword?.(passwordOf, configuration);
           if (passwordOf !== undefined && !password) {
             return { level: 'bad', sentence: l10n.t('Nothing was changed: no password was given.') };
           }

@@ -7,7 +7,7 @@ import * as l10n from '@vscode/l10n';
 import { socketPathOf } from '#core/base/localAddresses';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { shortened } from '#report/messageText';
-import { parseEndpoint, type Scheme, splitEndpoints, usesTls } from '../settings/endpointInput';
+import { listSpelledEndpoints, parseEndpoint, type Scheme, splitEndpoints, usesTls } from '../settings/endpointInput';
 import { endpointProblemText } from '../settings/endpointProblemText';
 import { discoverEndpoints } from './discoverEndpoints';
 import {
@@ -99,6 +99,11 @@ export async function readEndpoints(given: GivenSettings, reading: ClusterReadin
     throw new SettingError(l10n.t('{0} requires TLS, but {1} is unencrypted.', tlsSetting.origin, shortened(plain)));
   }
   return urls;
+}
+
+/** Returns the endpoints that were given with `http://`. */
+export function readSpelledEndpoints({ endpoints }: GivenSettings): readonly string[] {
+  return listSpelledEndpoints(listEndpoints(endpoints).map(text => text.replace(pathOfUrl, '')));
 }
 
 /** Returns true if no setting says whether the members use TLS. @throws SettingError. */

@@ -67,6 +67,14 @@ export function schemeOf(text: string): string | undefined {
   return parts.exec(text.trim())?.[1]?.toLowerCase();
 }
 
+/** Returns the endpoints of those texts that begin with `http://`. The others have got their scheme from us. */
+export function listSpelledEndpoints(texts: readonly unknown[]): readonly string[] {
+  return texts.flatMap(text => {
+    const result = typeof text === 'string' && schemeOf(text) === 'http' ? parseEndpoint(text, 'http') : undefined;
+    return result && 'endpoint' in result ? [result.endpoint] : [];
+  });
+}
+
 /** Splits a list at commas, spaces and line breaks, as operators paste it. */
 export function splitEndpoints(text: string): readonly string[] {
   return text.split(/[\s,]+/).filter(part => part !== '');

@@ -9,6 +9,7 @@ import { EtcdscopeError } from '#core/base/errors';
 import { statRegularFile } from '#core/base/regularFile';
 import { readTextFile } from '#core/base/textFile';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { listSpelledEndpoints } from './endpointInput';
 import { parseConnections } from './parseConnections';
 
 /** The connections of one settings file, also those that cannot be used, and its setting for agents. */
@@ -25,6 +26,8 @@ export interface UserSettings {
   /** Absent if no file has connections. */
   readonly path?: string;
   readonly connections: readonly ConnectionConfiguration[];
+  /** By the id of each of these connections: the endpoints that are written with `http://`. */
+  readonly spelledEndpoints?: ReadonlyMap<string, readonly string[]>;
   /** The setting `etcdscope.agents.connections`. It is not validated. */
   readonly agentAccess?: unknown;
 }
@@ -97,11 +100,18 @@ export async function readUserSettings(given?: string): Promise<UserSettings> {
       if (errors.length > 0 || !isRecord(settings)) {
         throw new EtcdscopeError('file.unreadable', { path, reason: 'notJson' });
       }
-      const { connections, ignored } = parseConnections(settings['etcdscope.connections']);
+      const setting = settings['etcdscope.connections'];
+      const { connections, ignored, positions } = parseConnections(setting);
+      const spelledEndpoints = new Map([...positions].map(([id, index]) => [id, spelledInEntry(setting, index)]));
       const agentAccess = settings['etcdscope.agents.connections'];
       files.push({ path, entries: [...connections, ...ignored], agentAccess });
-      first ??= connections.length > 0 ? { path, connections, agentAccess } : undefined;
+      first ??= connections.length > 0 ? { path, connections, spelledEndpoints, agentAccess } : undefined;
     }
   }
   return { connections: [], ...first, files };
+}
+
+function spelledInEntry(setting: unknown, index: number): readonly string[] {
+  const entry: unknown = Array.isArray(setting) ? setting[index] : undefined;
+  return isRecord(entry) && Array.isArray(entry.endpoints) ? listSpelledEndpoints(entry.endpoints) : [];
 }

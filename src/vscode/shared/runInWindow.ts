@@ -6,6 +6,9 @@ import type { Capability, Sources } from '#capabilities/capability';
 import type { AtRest } from '#capabilities/encryption/shared/atRestValues';
 import { type Host, type Opened, runCapability } from '#capabilities/runCapability';
 import type { Button } from '#report/buttons';
+import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { permitPassword } from '#sources/permitPassword';
+import { askToSendPassword } from './connections/secretPrompts';
 import { shortened } from '#report/messageText';
 import { findAuditLog } from './connections/auditLogSettings';
 import { connectedSource } from './connections/connectedSource';
@@ -62,7 +65,12 @@ export function createWindowHost(
 }
 
 /** Asks twice. Returns undefined if the user closes a question. */
-async function askNewPassword(user: string): Promise<string | undefined> {
+async function askNewPassword(user: string, configuration: ConnectionConfiguration): Promise<string | undefined> {
+  // An earlier consent was about the password of the connection's own user.
+  const { answer } = await permitPassword(configuration, user, { isGiven: async () => false, ask: askToSendPassword });
+  if (answer !== 'permitted') {
+    return undefined;
+  }
   const title = l10n.t('New Password of {0}', shortened(user));
   const password = await showInputBox({
     title,

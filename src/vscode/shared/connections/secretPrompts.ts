@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Limiter } from '#core/base/concurrency';
-import { isUnencrypted } from '#core/base/localAddresses';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { SecretRequest } from '#sources/openConnection';
 import type { SecretKind } from '#sources/openedConnection';
+import { type PasswordQuestion, permitPassword } from '#sources/permitPassword';
 import { confirmDanger } from '../dialogs/confirmation';
 import { showInformationMessage, showInputBox } from '../dialogs/dialogs';
 import type { ConnectionSecrets } from './connectionSecrets';
@@ -78,27 +78,21 @@ export async function confirmUnencrypted(
   configuration: ConnectionConfiguration,
   mayAsk: boolean,
 ): Promise<boolean> {
-  const { endpoints, name, username = '' } = configuration;
-  // A port forward is encrypted up to the node of the pod.
-  const unencrypted = configuration.kubectl ? [] : endpoints.filter(isUnencrypted);
-  if (unencrypted.length === 0 || (await secrets.get(configuration, 'consent')) !== undefined) {
-    return true;
-  }
-  if (!mayAsk) {
-    return false;
-  }
-  const isConfirmed = await confirmDanger({
-    message: l10n.t('Send the password of user {0} without encryption to {1}?', username, unencrypted.join(', ')),
-    detail: l10n.t(
-      "The connection '{0}' does not use TLS. Anyone on the network path can read the password and all keys and values. If the cluster supports TLS, change the endpoints to https://.",
-      name,
-    ),
-    confirmLabel: l10n.t('Send Password'),
-  });
-  if (isConfirmed) {
-    await store(configuration, 'consent', 'given');
-  }
-  return isConfirmed;
+  const isGiven = async () => (await secrets.get(configuration, 'consent')) !== undefined;
+  const askAndStore = async (question: PasswordQuestion) => {
+    const isConfirmed = await askToSendPassword(question);
+    if (isConfirmed) {
+      await store(configuration, 'consent', 'given');
+    }
+    return isConfirmed;
+  };
+  const ask = mayAsk ? askAndStore : undefined;
+  const { answer } = await permitPassword(configuration, configuration.username ?? '', { isGiven, ask });
+  return answer === 'permitted';
+}
+
+export function askToSendPassword(question: PasswordQuestion): Promise<boolean> {
+  return confirmDanger({ ...question, confirmLabel: l10n.t('Send Password') });
 }
 
 function wording(
