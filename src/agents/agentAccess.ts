@@ -4,8 +4,8 @@ import { type ClusterMatch, type Membership, matchCluster } from '#sources/prote
 import type { SettingsFile } from '#sources/settings/userSettings';
 
 /**
- * Returns true if agents may read a connection. A production connection must be allowed by its id or name. An invalid
- * setting denies access.
+ * Returns true if the setting does not keep agents out of a connection. They still need the permission of the user. A
+ * production connection must be allowed by its id or name. An invalid setting denies access.
  * @param setting `etcdscope.agents.connections`: true or false for the id or the name of a connection, or for `*`,
  * which means all others except production.
  */

@@ -23,6 +23,7 @@ import { membershipOf } from '#sources/protection/matchCluster';
 import { connectionNamed } from '#sources/settings/connectionNamed';
 import type { SettingsFile } from '#sources/settings/userSettings';
 import { matchExcluded } from './agentAccess';
+import { type AgentSetting, isAllowedByUser } from './agentPermissions';
 import { formatForAgent } from './agentReport';
 import { agentFields, connectionsTool, maxBytes, tools, usualBytes } from './toolList';
 
@@ -33,6 +34,8 @@ const maxDiagnosisLines = 40;
 export interface AgentHost {
   /** Returns the connections that are offered to agents now, and the settings that can exclude some of them. */
   connections(): Promise<OfferedConnections>;
+  /** Asks the user whether agents may read a connection. Absent if nobody can be asked. */
+  askToAllow?(configuration: ConnectionConfiguration): Promise<boolean>;
   open(configuration: ConnectionConfiguration): Promise<Source>;
   atRestOf(source: Source): Promise<AtRest>;
   /** Returns the files that the server was started with, for a diagnosis. */
@@ -43,10 +46,10 @@ export interface AgentHost {
   commandFor(configuration: ConnectionConfiguration): Promise<readonly [program: string, source: string]>;
 }
 
-export interface OfferedConnections {
+export interface OfferedConnections extends AgentSetting {
   readonly connections: readonly ConnectionConfiguration[];
-  /** The setting `etcdscope.agents.connections` that applies to them. */
-  readonly agentAccess?: unknown;
+  /** Those of them that the user has named when starting the MCP server, which allows them. */
+  readonly namedAtStart?: readonly ConnectionConfiguration[];
   readonly files: readonly SettingsFile[];
 }
 
@@ -68,33 +71,18 @@ export async function callTool(
   const input = isRecord(given) ? given : {};
   let connections: readonly ConnectionConfiguration[] = [];
   try {
-    const { connections: offered, agentAccess, files } = await host.connections();
-    const matches = await Promise.all(offered.map(each => matchExcluded(each, agentAccess, files)));
-    connections = offered.filter((_, index) => matches[index]?.same.length === 0);
-    const open = async (configuration: ConnectionConfiguration) => {
-      const source = await host.open(configuration);
-      // Only the cluster itself knows its other members.
-      const membership = source.store && membershipOf(source.store, signal);
-      const { same, sameId, undecided, unresolvedHost } = await matchExcluded(configuration, agentAccess, files, membership);
-      if (same.length > 0) {
-        throw new ToolError('This connection leads to a cluster that agents may not use.');
-      }
-      if (sameId.length > 0) {
-        throw new ToolError(
-          'This cluster has the ID of a cluster that agents may not use. If it is a different one, the user can allow its connection by name in the setting etcdscope.agents.connections.',
-        );
-      }
-      if (undecided.length > 0) {
-        // The name of a member comes from the cluster, and this text is not marked as data.
-        const reason = describeUnidentified(unresolvedHost && 'one of its host names');
-        throw new ToolError(`${reason} It may be a cluster that agents may not use. Try again later.`);
-      }
-      return source;
-    };
+    const offered = await host.connections();
+    const { agentAccess, files } = offered;
+    const matches = await Promise.all(offered.connections.map(each => matchExcluded(each, agentAccess, files)));
+    const candidates = offered.connections.filter((_, index) => matches[index]?.same.length === 0);
+    const permissions = await Promise.all(candidates.map(each => isPermitted(each, offered)));
+    const unasked = candidates.filter((_, index) => !permissions[index]);
+    connections = host.askToAllow ? candidates : candidates.filter(each => !unasked.includes(each));
+    const open = (configuration: ConnectionConfiguration) => openPermitted(host, offered, configuration, signal);
     const entries = files.flatMap(file => file.entries);
     const [data, advice] =
       name === connectionsTool
-        ? listOf(connections, host)
+        ? listOf(connections, unasked, host)
         : await run({ ...host, open }, { connections, entries }, name, input, signal);
     return { text: answerOf(data, advice, input), isError: false };
   } catch (error) {
@@ -107,14 +95,68 @@ export async function callTool(
   }
 }
 
+async function isPermitted(configuration: ConnectionConfiguration, offered: OfferedConnections): Promise<boolean> {
+  return offered.namedAtStart?.includes(configuration) || isAllowedByUser(configuration, offered);
+}
+
+/**
+ * Opens a connection after the user has allowed it. Every cluster and file that a tool reads is opened here.
+ * @throws ToolError if agents may not read it; the errors of connecting.
+ */
+async function openPermitted(
+  host: AgentHost,
+  offered: OfferedConnections,
+  configuration: ConnectionConfiguration,
+  signal: AbortSignal,
+): Promise<Source> {
+  const { agentAccess, files } = offered;
+  if (!(await isPermitted(configuration, offered)) && !(await host.askToAllow?.(configuration))) {
+    throw new ToolError(
+      'The user has not allowed agents to read this connection. Try again only if the user asks you to.',
+    );
+  }
+  const source = await host.open(configuration);
+  // Only the cluster itself knows its other members.
+  const membership = source.store && membershipOf(source.store, signal);
+  const { same, sameId, undecided, unresolvedHost } = await matchExcluded(
+    configuration,
+    agentAccess,
+    files,
+    membership,
+  );
+  if (same.length > 0) {
+    throw new ToolError('This connection leads to a cluster that agents may not use.');
+  }
+  if (sameId.length > 0) {
+    throw new ToolError(
+      'This cluster has the ID of a cluster that agents may not use. If it is a different one, the user can allow its connection by name in the setting etcdscope.agents.connections.',
+    );
+  }
+  if (undecided.length > 0) {
+    // The name of a member comes from the cluster, and this text is not marked as data.
+    const reason = describeUnidentified(unresolvedHost && 'one of its host names');
+    throw new ToolError(`${reason} It may be a cluster that agents may not use. Try again later.`);
+  }
+  return source;
+}
+
 type Reply = readonly [data: string, advice: string];
 
-function listOf(connections: readonly ConnectionConfiguration[], { diagnostics }: AgentHost): Reply {
+function listOf(
+  connections: readonly ConnectionConfiguration[],
+  unasked: readonly ConnectionConfiguration[],
+  { diagnostics, askToAllow }: AgentHost,
+): Reply {
   const lines = connections.map(({ id, name, file, production }) =>
     presentItems([id, file?.kind ?? 'cluster', shortened(name), production && 'PRODUCTION']).join('\t'),
   );
-  const advice =
-    'Production connections, and those excluded in the setting etcdscope.agents.connections, are missing until the user allows them.';
+  const aboutUnasked = askToAllow
+    ? 'The user is asked before a connection is read for the first time.'
+    : 'Other connections are missing until the user allows them with Add to Agents in VS Code, or starts this server with --connection.';
+  const advice = presentItems([
+    'Production connections, and those excluded in the setting etcdscope.agents.connections, are missing until the user allows them.',
+    unasked.length > 0 && aboutUnasked,
+  ]).join(' ');
   return [
     presentItems(['id\tkind\tname', ...lines, diagnostics && 'files\tfiles\tlogs and files, only for diagnose']).join(
       '\n',

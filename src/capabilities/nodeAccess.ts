@@ -32,5 +32,9 @@ export interface NodeAccess extends MachineQuestions {
    * @param members Empty if no member has returned the list.
    * @param clusterId In hexadecimal, if a member has reported it.
    */
-  decideProtection(endpoints: readonly string[], members: LiveAnswer['members'], clusterId?: string): Promise<Protection>;
+  decideProtection(
+    endpoints: readonly string[],
+    members: LiveAnswer['members'],
+    clusterId?: string,
+  ): Promise<Protection>;
 }

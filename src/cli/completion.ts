@@ -138,7 +138,9 @@ async function withSource(
   list: (source: Source, signal: AbortSignal) => Promise<readonly string[]>,
 ): Promise<readonly string[]> {
   const signal = AbortSignal.timeout(maxWait);
-  const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal, { guardPassword: guardByRefusing });
+  const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal, {
+    guardPassword: guardByRefusing,
+  });
   try {
     return await list(await sources.main(true), signal);
   } finally {

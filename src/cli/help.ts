@@ -96,7 +96,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     'lease renew': ['694d77aa9e38260f --dry-run', '7587852521871779343 --yes'],
     'lease revoke': ['694d77aa9e38260f --dry-run', '694d77aa9e38260f --yes'],
     connections: ['', '--settings settings.json'],
-    mcp: ['', '--snapshot backup.db'],
+    mcp: ['--connection lab', '--snapshot backup.db'],
     completion: ['bash', 'zsh'],
     sample: ['', 'second-sample'],
   },

@@ -14,6 +14,7 @@ import { defineDecode } from './decodeCommand';
 import { addHiddenFlags, spellOutSwitches } from './etcdctlOptions';
 import { examplesHelp, isKubectlPlugin, optionsHelp, programHelp, programName } from './help';
 import { defineSample } from './sampleCommand';
+import type { McpOptions } from './serveMcp';
 import { exitCodes, Session } from './session';
 import { readSettings } from './sourceOptions';
 import { differences, spellings } from './spellings';
@@ -174,8 +175,9 @@ function createProgram(session: Session): Program {
     .description('Serves read-only tools for agents on the standard streams (Model Context Protocol).')
     .argument('[paths...]', 'Logs and other files of members, which agents can diagnose.')
     .addOption(auditLogOption())
-    .action(async (paths: readonly string[], { auditLog }: { readonly auditLog?: readonly string[] }) =>
-      (await import('./serveMcp')).serveMcp(session, paths, auditLog),
+    .option('--allowed-only', 'Offers a --connection only while it is allowed for agents in VS Code.')
+    .action(async (paths: readonly string[], options: McpOptions) =>
+      (await import('./serveMcp')).serveMcp(session, paths, options),
     );
   program
     .command('completion')

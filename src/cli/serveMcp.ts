@@ -6,6 +6,7 @@ import { basename, join, resolve } from 'node:path';
 import { Server } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import { agentsMayUse, namedAccess } from '#agents/agentAccess';
+import { describeTarget } from '#agents/agentPermissions';
 import { type AgentHost, callTool, ToolError } from '#agents/callTool';
 import { toolDefinitions } from '#agents/toolList';
 import { optionName, sourceWords } from '#capabilities/commandText';
@@ -24,11 +25,17 @@ import type { Session } from './session';
 import { flagConnection, namesCluster, readSettings, type SourceOptions, settingsConnection } from './sourceOptions';
 import { UsageError } from './terminal';
 
+export interface McpOptions {
+  readonly auditLog?: readonly string[];
+  /** True if `--connection` only selects a connection, and does not allow it. */
+  readonly allowedOnly?: boolean;
+}
+
 /** Serves the tools until the client closes the input. */
 export async function serveMcp(
   session: Session,
   paths: readonly string[],
-  auditLogs?: readonly string[],
+  { auditLog: auditLogs, allowedOnly = false }: McpOptions,
 ): Promise<void> {
   // An agent passes on the environment of whichever shell has started it.
   session.options = { ...session.options, ignoresVariables: true };
@@ -38,7 +45,7 @@ export async function serveMcp(
   const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal);
   await session.cleanUp();
   const host: AgentHost = {
-    ...(await createHost(session, sources, paths)),
+    ...(await createHost(session, sources, paths, allowedOnly)),
     auditLogOf: async (_source, signal) => auditLogs && findAuditLog(auditLogs, signal),
   };
   const annotations = { readOnlyHint: true, openWorldHint: false };
@@ -83,10 +90,13 @@ async function createHost(
   session: Session,
   sources: OpenedSources,
   paths: readonly string[],
+  allowedOnly: boolean,
 ): Promise<Omit<AgentHost, 'auditLogOf'>> {
   const { options } = session;
   const { connection: names = [] } = options;
-  await Promise.all(names.map(name => settingsConnection(name, options)));
+  const atStart = await Promise.all(names.map(name => settingsConnection(name, options)));
+  // A name allows the address that it has now, and not one that is edited into the settings later.
+  const allowedTargets = allowedOnly ? [] : atStart.map(describeTarget);
   const files = filesOf(options);
   const isFromFlags = namesCluster(options);
   const own = presentItems([isFromFlags && (await flagConnection(options, session.signal)), ...files]);
@@ -102,7 +112,11 @@ async function createHost(
     }
     const isMain = isFromFlags ? own.includes(configuration) : names.length === 1;
     // The client is not read-only, because changes cannot be planned with such a client. No tool applies a plan.
-    const source = await sources.cluster(configuration, { purpose: 'plan', isMain, isSaved: !own.includes(configuration) });
+    const source = await sources.cluster(configuration, {
+      purpose: 'plan',
+      isMain,
+      isSaved: !own.includes(configuration),
+    });
     // If the cluster is restored or replaced, the next call connects again.
     source.store?.history.onDidEnd(() => forget(configuration, source));
     return source;
@@ -133,14 +147,20 @@ async function createHost(
     }),
     connections: async () => {
       if (!isFromFlags && diagnosed.length > 0 && names.length === 0) {
-        return { connections: files, files: [] };
+        return { connections: files, namedAtStart: files, files: [] };
       }
-      const { connections, agentAccess, files: all } = await readSettings(options);
+      const { connections, agentAccess, path, files: all } = await readSettings(options);
       const named =
         own.length + names.length === 0 ? connections : names.flatMap(name => connectionNamed(connections, name) ?? []);
       const others = named.filter(each => agentsMayUse(each, agentAccess) && !own.some(({ id }) => id === each.id));
       const isAllowed = isFromFlags && (await isFlagClusterAllowed(own[0] as ConnectionConfiguration, all));
-      return { connections: [...(isAllowed ? own : files), ...others], agentAccess, files: all };
+      return {
+        connections: [...(isAllowed ? own : files), ...others],
+        namedAtStart: [...own, ...others.filter(each => allowedTargets.includes(describeTarget(each)))],
+        agentAccess,
+        settingsPath: path && resolve(path),
+        files: all,
+      };
     },
     open: configuration =>
       open(configuration).catch((error: unknown) => {

@@ -102,7 +102,10 @@ export async function openNodes({
         clientUrls: clientUrl ? [clientUrl] : [],
         peerUrls: [peerUrl],
       }));
-      return decideProtection(given, connections(), { clusterId: BigInt(`0x${clusterId}`), listMembers: async () => listed });
+      return decideProtection(given, connections(), {
+        clusterId: BigInt(`0x${clusterId}`),
+        listMembers: async () => listed,
+      });
     },
     close: async () => {
       await Promise.all(clusters.map(cluster => cluster.close()));

@@ -22,7 +22,9 @@ const questions = new LRUCache<string, Promise<void>>({ max: 1000, ttl: 30_000 }
  */
 export function clusterIdPaths(address: ConnectionAddress): readonly string[] {
   const places = address.kubectl ? [''] : address.endpoints.map(url => url.replace(/^https?:\/\//, ''));
-  return [...new Set(places)].map(place => recordPath('cluster-ids', describeAddress({ ...address, endpoints: [place] })));
+  return [...new Set(places)].map(place =>
+    recordPath('cluster-ids', describeAddress({ ...address, endpoints: [place] })),
+  );
 }
 
 /**

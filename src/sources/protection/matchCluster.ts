@@ -7,7 +7,12 @@ import { isLoopback } from '#core/base/localAddresses';
 import { parseEndpoints } from '#core/etcd/endpoint';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { ClusterMember } from '#core/etcd/memberStatus';
-import { type ConnectionAddress, type ConnectionConfiguration, describeAddress, sshHosts } from '#report/connectionConfiguration';
+import {
+  type ConnectionAddress,
+  type ConnectionConfiguration,
+  describeAddress,
+  sshHosts,
+} from '#report/connectionConfiguration';
 import { findClusterIds } from './clusterIds';
 import { lookUpHost } from './lookUpHost';
 

@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { applyEdits, modify, type ParseError, parse } from 'jsonc-parser';
 import * as vscode from 'vscode';
 import { agentsMayUse } from '#agents/agentAccess';
+import { describeTarget } from '#agents/agentPermissions';
 import { type AgentHost, callTool, ToolError } from '#agents/callTool';
 import { keyWord, sourceWords } from '#capabilities/commandText';
 import type { Source } from '#capabilities/source';
@@ -27,6 +28,7 @@ import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
 import { givenTarget } from '../shared/targets/commandTarget';
 import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
+import { askToAllow } from './askToAllow';
 import { etcdctlForKey, type KeyCommand, shellOf, withoutPathConversion } from './etcdctlForKey';
 import { findSettingsFile } from './findSettingsFile';
 
@@ -62,6 +64,7 @@ function hostOf(services: AgentServices): AgentHost {
       const { entries } = connections;
       return { connections: all.filter(isForAgents), agentAccess, files: [{ entries, agentAccess }] };
     },
+    askToAllow: configuration => askToAllow([configuration]),
     open: async configuration => ({
       ...(await openForAgent(connections, configuration)),
       configuration: { ...configuration, delimiter: delimiterOf(configuration) },
@@ -73,10 +76,8 @@ function hostOf(services: AgentServices): AgentHost {
 }
 
 /** Connects as the user would, except that an agent never causes the question about a Pod, or that of sudo. */
-async function openForAgent(
-  connections: Services['connections'],
-  { id, tls }: ConnectionConfiguration,
-): Promise<Source> {
+async function openForAgent(connections: Services['connections'], allowed: ConnectionConfiguration): Promise<Source> {
+  const { id, tls } = allowed;
   if (tls?.source === 'pod' || tls?.source === 'ssh') {
     await connections.connect(id, { mayAsk: false }).catch(error => {
       throwUnless(error, 'cancelled');
@@ -87,7 +88,12 @@ async function openForAgent(
       );
     });
   }
-  return connectedSource(connections, id);
+  const source = await connectedSource(connections, id);
+  // The question to the user can have been open for minutes.
+  if (describeTarget(source.configuration) !== describeTarget(allowed) || !isForAgents(source.configuration)) {
+    throw new ToolError('The connection was edited during this call. Try again.');
+  }
+  return source;
 }
 
 function isForAgents(configuration: ConnectionConfiguration): boolean {
@@ -223,11 +229,17 @@ export async function addToAgents(services: AgentServices): Promise<void> {
     return;
   }
   const configuration = 'each' in chosen ? chosen.each : undefined;
+  // A file is named in the entry itself. A cluster is allowed at its address, which a name in the entry would not do.
+  const clusters = (configuration ? [configuration] : usable).filter(each => !each.file);
+  if (clusters.length > 0 && !(await askToAllow(clusters))) {
+    return;
+  }
   const file = await findSettingsFile(services.storageUri.fsPath);
   const args = presentItems([
     await writeLauncher(services.extensionUri.fsPath, services.storageUri.fsPath),
     'mcp',
     ...(configuration ? sourceWords(configuration, true, word => word) : []),
+    configuration && !configuration.file && '--allowed-only',
     file && !configuration?.file ? `--settings=${file}` : undefined,
   ]);
   const document = await configurationDocument();

@@ -3,7 +3,10 @@ import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfig
 import { usesTls } from '#sources/settings/endpointInput';
 
 /** A connection before it is saved in the settings. */
-export type ConnectionDraft = Omit<ConnectionConfiguration, 'id' | 'file' | 'protectedBy' | 'protectionDoubt' | 'spelledEndpoints'>;
+export type ConnectionDraft = Omit<
+  ConnectionConfiguration,
+  'id' | 'file' | 'protectedBy' | 'protectionDoubt' | 'spelledEndpoints'
+>;
 
 export type TlsDraft = NonNullable<ConnectionDraft['tls']>;
 

@@ -7,11 +7,11 @@ import type { AtRest } from '#capabilities/encryption/shared/atRestValues';
 import { type Host, type Opened, runCapability } from '#capabilities/runCapability';
 import type { Button } from '#report/buttons';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
-import { permitPassword } from '#sources/permitPassword';
-import { askToSendPassword } from './connections/secretPrompts';
 import { shortened } from '#report/messageText';
+import { permitPassword } from '#sources/permitPassword';
 import { findAuditLog } from './connections/auditLogSettings';
 import { connectedSource } from './connections/connectedSource';
+import { askToSendPassword } from './connections/secretPrompts';
 import { showInputBox, withCancellableProgress } from './dialogs/dialogs';
 import type { Services } from './services';
 

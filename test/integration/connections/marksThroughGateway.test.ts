@@ -36,7 +36,10 @@ describe('a mark, through a gateway or a proxy', function () {
   });
 
   const save = (endpoint: string, fields: object = { readOnly: true }) =>
-    writeFile(settings, JSON.stringify({ 'etcdscope.connections': [{ name: 'live', endpoints: [endpoint], ...fields }] }));
+    writeFile(
+      settings,
+      JSON.stringify({ 'etcdscope.connections': [{ name: 'live', endpoints: [endpoint], ...fields }] }),
+    );
   const run = (args: readonly string[], environment?: Environment) =>
     runCommandLine([...args, `--settings=${settings}`], environment);
   const open = (environment?: Environment) => run(['list', '-c', 'live'], environment);
@@ -114,7 +117,8 @@ describe('a mark, through a gateway or a proxy', function () {
   it('is not satisfied by the prefix that a script confirms anyway', async () => {
     await save(gateway.endpoint);
     await etcd.etcdctl(['put', '/old/a', '1']);
-    const remove = (text: string) => run(['del', '/old/', '--prefix', '--yes', `--confirm=${text}`, `--endpoints=${member}`]);
+    const remove = (text: string) =>
+      run(['del', '/old/', '--prefix', '--yes', `--confirm=${text}`, `--endpoints=${member}`]);
     assert.match((await remove('/old/')).stderr, /--confirm=live:\/old\/$/m);
     assert.notEqual(await etcd.etcdctl(['get', '/old/a']), '');
     await remove('live:/old/');

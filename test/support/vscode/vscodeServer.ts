@@ -93,7 +93,14 @@ export async function startVscodeServer(options: VscodeServerOptions): Promise<V
       ...(options.automation ? await automationArguments(directory, options) : []),
     ]),
     // Without a gallery the server asks nothing outside this machine.
-    { env: { ...(options.environment ?? process.env), EXTENSIONS_GALLERY: '{}', XDG_STATE_HOME: join(options.serverDataDirectory, 'state') }, stdio: ['ignore', 'pipe', 'pipe'] },
+    {
+      env: {
+        ...(options.environment ?? process.env),
+        EXTENSIONS_GALLERY: '{}',
+        XDG_STATE_HOME: join(options.serverDataDirectory, 'state'),
+      },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    },
   );
   const forget = endWithThisProcess(child.pid);
   child.once('exit', forget);

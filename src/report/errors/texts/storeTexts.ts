@@ -45,7 +45,9 @@ export function storeTexts(): ErrorTexts<
         const isReadOnly = fact('reason') === 'readOnly';
         return sentences(
           l10n.t('Nothing was changed on {cluster}.', { cluster }),
-          fact('reason') === 'sameId' ? describeSameId(names) : describeDoubt({ readOnly: isReadOnly ? names : [], production: names, unresolvedHost: fact('host') }),
+          fact('reason') === 'sameId'
+            ? describeSameId(names)
+            : describeDoubt({ readOnly: isReadOnly ? names : [], production: names, unresolvedHost: fact('host') }),
           isReadOnly
             ? l10n.t('Try again later, or with a user who may list the members.')
             : l10n.t('Try again, and confirm the change as you would on production.'),
