@@ -3,7 +3,7 @@ import { keyText } from '#core/keyspace/keyText';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { keysText } from '#report/messageText';
 import { describeDoubt } from '#report/protectionTexts';
-import { mayBeProduction } from './protection';
+import { listNamesToConfirm, mayBeProduction } from './protection';
 
 /** What a change does to a cluster, as far as it decides what the user must type. */
 export interface ChangeExtent {
@@ -38,7 +38,11 @@ export function textToType(target: ChangeTarget, extent: ChangeExtent = {}): str
   if (!mayBeProduction(target) && !isEverything && !isFromOtherCluster && !isCorrupted && existingKeys <= maxByClick) {
     return undefined;
   }
-  return deletedPrefix && !isEverything ? keyText(deletedPrefix) : nameToType(target);
+  if (!deletedPrefix || isEverything) {
+    return nameToType(target);
+  }
+  // A script confirms its prefix on every cluster, so the prefix alone would not stop it at the ID of a marked one.
+  return target.protectionDoubt?.sameId ? `${nameToType(target)}:${keyText(deletedPrefix)}` : keyText(deletedPrefix);
 }
 
 /**
@@ -46,7 +50,7 @@ export function textToType(target: ChangeTarget, extent: ChangeExtent = {}): str
  * that it can be, so that a script which confirms one cluster cannot change a different one.
  */
 export function nameToType({ name, protectionDoubt }: ChangeTarget): string {
-  return protectionDoubt?.production.join(',') || name;
+  return listNamesToConfirm(protectionDoubt).join(',') || name;
 }
 
 /** Returns the sentence that asks for {@link textToType}. */

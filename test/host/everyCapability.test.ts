@@ -25,7 +25,7 @@ import { patience, setThresholds } from './health/thresholds';
 import { scriptDialogs } from './scriptedDialogs';
 import { shownListRows, shownReport } from './shownParts';
 import { closeEditors, startTestCluster, type TestCluster } from './testCluster';
-import { setConnections, untilConnected } from './testConnections';
+import { setAgentAccess, setConnections, untilConnected } from './testConnections';
 
 interface Question {
   readonly input?: Readonly<Record<string, string | number | object>>;
@@ -203,6 +203,7 @@ describe('every reading capability', function () {
     await writeFile(join(folder, 'seed.db'), database);
     await startCluster(join(folder, 'seed.db'));
     await setThresholds(patience);
+    await setAgentAccess({ '*': true });
     // Each front end measures the load at a different time, so there must always be some.
     reads = setInterval(() => void cluster.get(deployment).catch(() => undefined), 100);
   });
@@ -212,6 +213,7 @@ describe('every reading capability', function () {
   after(async () => {
     clearInterval(reads);
     await setThresholds(undefined);
+    await setAgentAccess(undefined);
     await cluster?.stop();
   });
 

@@ -26,3 +26,9 @@ export async function connectSoon(connectionId: string): Promise<boolean> {
   });
   return isConnected;
 }
+
+export async function setAgentAccess(value: object | undefined): Promise<void> {
+  await vscode.workspace
+    .getConfiguration(settings.section)
+    .update(settings.agentConnections, value, vscode.ConfigurationTarget.Global);
+}

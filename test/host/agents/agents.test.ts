@@ -11,17 +11,13 @@ import { eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { findSettingsFile } from '#vscode/agents/findSettingsFile';
 import { acceptUntilEnd } from '../connections/quickInput';
-import { answering, scriptDialogs } from '../scriptedDialogs';
+import { answering, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
-import { setConnections } from '../testConnections';
+import { setAgentAccess, setConnections, untilConnected } from '../testConnections';
 
 describe('agents and the command line', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
-  const allow = (value: object | undefined) =>
-    vscode.workspace
-      .getConfiguration(settings.section)
-      .update(settings.agentConnections, value, vscode.ConfigurationTarget.Global);
 
   async function invoke(name: string, input: object): Promise<string> {
     const { content } = await vscode.lm.invokeTool(name, { input, toolInvocationToken: undefined });
@@ -36,8 +32,9 @@ describe('agents and the command line', function () {
       pick: async (items: readonly vscode.QuickPickItem[]) => items[0],
     });
   });
+  beforeEach(() => setAgentAccess({ '*': true }));
   after(async () => {
-    await allow(undefined);
+    await setAgentAccess(undefined);
     await closeEditors();
     await cluster?.stop();
   });
@@ -61,9 +58,55 @@ describe('agents and the command line', function () {
     const input = { connection: 'writable', what: 'get', key: '/app/config' };
     assert.match(await invoke('etcd_connections', {}), /^writable\tcluster/m);
     assert.match(await invoke('etcd_read', input), /"password": ?"\(hidden \w{12}\)",\s*"port": ?8080/);
-    await allow({ writable: false });
+    await setAgentAccess({ writable: false });
     assert.match(await invoke('etcd_read', input), /^There is no such connection/);
-    await allow(undefined);
+  });
+
+  const readConfig = () => invoke('etcd_read', { connection: 'writable', what: 'get', key: '/app/config' });
+
+  it('asks the user once for each connection, also for a second one in the same call', async function () {
+    await setAgentAccess(undefined);
+    const denied = await answering(this, ['Deny'], readConfig);
+    assert.match(denied.result, /^The user has not allowed/);
+    assert.match(denied.dialogs[0]?.message ?? '', /^Allow AI agents to read .Writable.\?/);
+    const allowed = await answering(this, ['Allow Reading'], () => Promise.all([readConfig(), readConfig()]));
+    assert.deepEqual([allowed.dialogs.length, allowed.result.filter(text => text.includes('8080')).length], [1, 2]);
+    assert.deepEqual((await answering(this, [], readConfig)).dialogs, []);
+    const compare = () => invoke('etcd_changes', { connection: 'writable', what: 'diff', from: 'frozen' });
+    const second = await answering(this, [undefined], compare);
+    assert.match(`${second.dialogs[0]?.message} ${second.result}`, /Frozen.* The user has not allowed/);
+  });
+
+  for (const [how, setting, answers] of [
+    ['dialog', undefined, ['Allow Reading']],
+    ['setting', { writable: true }, []],
+  ] as const) {
+    it(`asks again after the address is edited, if the ${how} has allowed it`, async function () {
+      await setAgentAccess(setting);
+      assert.match((await answering(this, answers, readConfig)).result, /8080/);
+      try {
+        await setConnections([{ id: 'writable', name: 'Writable', endpoints: cluster.frozenEndpoints }]);
+        await untilConnected('writable');
+        assert.match((await answering(this, ['Deny'], readConfig)).result, /^The user has not allowed/);
+      } finally {
+        await setConnections(cluster.connections);
+      }
+    });
+  }
+
+  it('reads nothing from an address that is edited while the question is open', async function () {
+    skipIfPackaged(this);
+    await setAgentAccess(undefined);
+    scriptDialogs({
+      warning: async () => {
+        await setConnections([{ id: 'writable', name: 'Writable', endpoints: cluster.frozenEndpoints }]);
+        await untilConnected('writable');
+        return 'Allow Reading';
+      },
+    });
+    const answer = await readConfig();
+    await setConnections(cluster.connections);
+    assert.match(answer, /^The connection was edited/);
   });
 
   it('asks nothing for an agent, if the certificates must be read through ssh', async function () {
@@ -103,13 +146,18 @@ describe('agents and the command line', function () {
     }
     await writeSettings('.', [{ id: 'writable', name: 'A different one', endpoints: ['http://127.0.0.1:1'] }]);
     assert.equal(await findSettingsFile(storage), undefined);
+    await setAgentAccess(undefined);
     await writeSettings('profiles/a', connections, { writable: true });
     const own = await writeSettings('profiles/b', connections);
     assert.equal(await findSettingsFile(storage), own);
   });
 
-  it('prepares the entry of the MCP server as a document that the user saves', async () => {
-    await vscode.commands.executeCommand(commands.addToAgents);
+  it('prepares the entry of the MCP server as a document that the user saves', async function () {
+    await setAgentAccess(undefined);
+    const add = async () => vscode.commands.executeCommand(commands.addToAgents);
+    const { dialogs } = await answering(this, ['Allow Reading'], add);
+    assert.match(dialogs[0]?.detail ?? '', /^Writable: .*\nFrozen: .*\nAgents send/);
+    assert.deepEqual((await answering(this, [], readConfig)).dialogs, []);
     const document = vscode.window.activeTextEditor?.document ?? assert.fail('No document is open.');
     const { command, args } = JSON.parse(document.getText()).mcpServers.etcdscope;
     assert.deepEqual([command, args[1], document.isDirty], ['node', 'mcp', true]);

@@ -4,9 +4,10 @@ import { bytesFromText } from '#core/base/bytes';
 import { commands } from '#manifest/commands';
 import type { FillView, PutDraft, PutResult, RowsView, WatchView } from '#protocol/watch';
 import { startEtcd } from '#test/support/etcd/index';
+import { startProxy } from '#test/support/etcd/startProxy';
 import { assertSome, eventually } from '#test/support/eventually';
 import { acceptUntilEnd, closeUntilEnd } from '../connections/quickInput';
-import { answering } from '../scriptedDialogs';
+import { answering, scriptDialogs } from '../scriptedDialogs';
 import { visiblePage } from '../shownParts';
 import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -139,6 +140,23 @@ describe('the put bar of a watch', function () {
     await closeUntilEnd(put);
     assert.equal((await put).note.text, 'Nothing was written.');
     assert.equal(await read('/refused'), undefined);
+  });
+
+  it('asks for the name of a marked connection that has the same cluster ID', async () => {
+    const gateway = await startProxy(cluster.etcd, 'gateway');
+    try {
+      await setConnections([...cluster.connections, { name: 'Live', endpoints: [gateway.endpoint], readOnly: true }]);
+      const bar = await openBar();
+      const answers = [undefined, 'Live'];
+      scriptDialogs({ input: async () => answers.shift() });
+      await bar.put({ key: '/sameId', value: 'one' });
+      assert.equal(await read('/sameId'), undefined);
+      await bar.put({ key: '/sameId', value: 'two' });
+      assert.equal(await read('/sameId'), 'two');
+    } finally {
+      await setConnections(cluster.connections);
+      await gateway.stop();
+    }
   });
 
   it('does not write what it has shown of one cluster to a different one', async () => {

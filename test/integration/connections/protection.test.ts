@@ -87,7 +87,7 @@ describe('the protection of a cluster', function () {
   it('keeps agents out while the member list is missing, and no longer', async () => {
     const app = connection('app', cluster.endpoints.slice(0, 1));
     const settings = await cluster.writeSettings([app, connection('prod', elsewhere, { production: true })]);
-    await withMcpServer([`--settings=${settings}`], async ask => {
+    await withMcpServer([`--settings=${settings}`, '--connection=app'], async ask => {
       const list = () => ask('read', { connection: 'app', what: 'list' });
       assert.doesNotMatch(await list(), /^ERROR/);
       cluster.disturb(lateMembers);
@@ -114,7 +114,7 @@ describe('the protection of a cluster', function () {
     await cluster.etcd.etcdctl(['put', '/d', '1']);
     const app = connection('app', cluster.endpoints.slice(0, 1));
     const settings = await cluster.writeSettings([app, connection('frozen', otherMember, { readOnly: true })]);
-    await withMcpServer([`--settings=${settings}`], async ask => {
+    await withMcpServer([`--settings=${settings}`, '--connection=app'], async ask => {
       const prepare = () => ask('prepare_change', { connection: 'app', what: 'delete', key: '/d' });
       cluster.disturb(lateMembers);
       assert.match(await prepare(), /^ERROR .*member list is not available.* read-only in 'frozen'/s);

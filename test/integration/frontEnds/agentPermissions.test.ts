@@ -65,7 +65,10 @@ describe('the permission of an agent in the MCP server', function () {
       await save();
       await serve(args, async ask => {
         assert.deepEqual(await readBoth(ask), ['of-lab']);
-        assert.match(await ask('changes', { connection: 'lab', what: 'diff', from: 'shop' }), /^ERROR There is no such/);
+        assert.match(
+          await ask('changes', { connection: 'lab', what: 'diff', from: 'shop' }),
+          /^ERROR There is no such/,
+        );
         await save({ lab: false });
         assert.deepEqual(await readBoth(ask), []);
         await save(undefined, shop);

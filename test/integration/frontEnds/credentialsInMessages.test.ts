@@ -119,7 +119,8 @@ describe('credentials in reports and in answers for agents', function () {
   const names = hostileMessages.map((_, index) => `hostile-${index}`);
   const run = async (...args: readonly string[]) =>
     (await runCommandLine([...args, `--endpoints=${etcd.endpoints[0]}`])).stdout;
-  const asAgent = (work: (ask: AskAgent) => Promise<void>) => withMcpServer([`--settings=${settings}`], work);
+  const asAgent = (work: (ask: AskAgent) => Promise<void>) =>
+    withMcpServer([`--settings=${settings}`, '--connection=lab'], work);
 
   before(async () => {
     etcd = await startEtcd();
