@@ -3,10 +3,9 @@ import { clusterSource } from '#capabilities/source';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '#core/base/errors';
 import type { EtcdStore, Timeouts } from '#core/etcd/etcdStore';
 import type { EtcdOptions } from '#core/etcd/openEtcd';
-import type { TlsOptions } from '#core/etcd/tlsOptions';
 import { type ConnectionConfiguration, wayText } from '#report/connectionConfiguration';
 import type { ConditionOptions, ConditionReading, OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
-import { readPemFile } from './readPemFile';
+import { readTlsFiles } from './readTlsFiles';
 import type { RemoteAccess, RemoteTools } from './tunnels/openRemote';
 
 export interface SecretRequest {
@@ -214,22 +213,4 @@ function findTlsFile(tls: ConnectionConfiguration['tls'], field: unknown): strin
     default:
       return undefined;
   }
-}
-
-/**
- * Reads the PEM files of a configuration. They are read for each connection, so that a renewed certificate is used the
- * next time. Returns undefined if there are none. Throws `file.unreadable` as {@link readPemFile} does.
- */
-export async function readTlsFiles(tls: ConnectionConfiguration['tls']): Promise<TlsOptions | undefined> {
-  if (tls === undefined) {
-    return undefined;
-  }
-  const read = (path: string | undefined) => (path === undefined ? undefined : readPemFile(path));
-  const [ca, certificate, key] = await Promise.all([read(tls.caFile), read(tls.certificateFile), read(tls.keyFile)]);
-  return {
-    ...(ca && { ca }),
-    ...(certificate && { certificate }),
-    ...(key && { key }),
-    ...(tls.serverName !== undefined && { serverName: tls.serverName }),
-  };
 }

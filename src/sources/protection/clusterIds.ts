@@ -8,7 +8,7 @@ import { throwIfUnexpected } from '#core/base/errors';
 import { readRecord, readStoredRecord, recordPath, type StateRecord, updateRecord } from '#core/base/stateRecords';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import { type ConnectionAddress, type ConnectionConfiguration, describeAddress } from '#report/connectionConfiguration';
-import { openClusterSource } from '../openCluster';
+import { readTlsFiles } from '../readTlsFiles';
 
 /** Milliseconds. A marked connection can belong to a network that is not reachable now, and must not hold up others. */
 const maxQuestionTime = 2000;
@@ -66,10 +66,15 @@ export async function findClusterIds(entry: ConnectionConfiguration): Promise<re
 }
 
 async function askCluster(entry: ConnectionConfiguration): Promise<void> {
-  const opening = { signal: AbortSignal.timeout(maxQuestionTime), callTimeoutSeconds: maxQuestionTime / 1000 };
+  const { openEtcd } = await import('#core/etcd/openEtcd');
+  const timeouts = { connect: maxQuestionTime, call: maxQuestionTime, range: maxQuestionTime };
   try {
-    const { store, close } = await openClusterSource(entry, {}, { ...opening, isReadOnly: true });
-    await rememberClusterId(entry, store).finally(close);
+    const tls = await readTlsFiles(entry.tls);
+    const signal = AbortSignal.timeout(maxQuestionTime);
+    // The request for the version returns the ID also to a user who may read no key.
+    const onVersion = () => undefined;
+    const store = await openEtcd({ endpoints: entry.endpoints, tls, timeouts, signal, onVersion, readOnly: true });
+    await rememberClusterId(entry, store).finally(() => store.close());
   } catch (error) {
     // The caller reports that the ID is unknown.
     throwIfUnexpected(error);

@@ -9,7 +9,7 @@ import { readSchemaFile } from '#core/kubernetes/internal/messages/readSchemaFil
 import { openSnapshot } from '#core/snapshot/openSnapshot';
 import { errorSentence } from '#report/errors/errorSentences';
 import { unpackLog } from '#sources/files/unpackLog';
-import { readTlsFiles } from '#sources/openConnection';
+import { readTlsFiles } from '#sources/readTlsFiles';
 import { readUserSettings } from '#sources/settings/userSettings';
 import { encodingsOfWindows } from '#test/support/encodingsOfWindows';
 import { temporaryFolder } from '#test/support/temporaryFolder';

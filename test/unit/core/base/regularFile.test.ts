@@ -9,7 +9,7 @@ import { fullPath, openRegularFile, readRegularFile, statRegularFile } from '#co
 import { openSnapshot } from '#core/snapshot/openSnapshot';
 import { readPackedFormat } from '#core/snapshot/unpacking';
 import { unpackSnapshot } from '#sources/files/unpackSnapshot';
-import { readTlsFiles } from '#sources/openConnection';
+import { readTlsFiles } from '#sources/readTlsFiles';
 import { skip } from '#test/support/skip';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { skipOnWindows } from '#test/support/windows';
