@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { repositoryRoot } from './repositoryRoot';
+import { currentStateHome } from './stateFolder';
 
 export const commandLinePath = join(repositoryRoot, 'dist/etcdscope.mjs');
 
@@ -18,7 +19,8 @@ export type Environment = Readonly<Record<string, string>>;
 /** Without the variables and the settings of whoever runs the tests. */
 export function plainEnvironment(added: Environment = {}): Environment {
   const nowhere = join(repositoryRoot, 'dist/no-home');
-  return { PATH: process.env.PATH ?? '', TZ: 'UTC', HOME: nowhere, USERPROFILE: nowhere, ...added };
+  const folders = { HOME: nowhere, USERPROFILE: nowhere, XDG_STATE_HOME: currentStateHome() };
+  return { PATH: process.env.PATH ?? '', TZ: 'UTC', ...folders, ...added };
 }
 
 /** Starts a command in a new process, for tests of its pipes, its signals and its end. */

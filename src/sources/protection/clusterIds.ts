@@ -71,9 +71,7 @@ async function askCluster(entry: ConnectionConfiguration): Promise<void> {
   try {
     const tls = await readTlsFiles(entry.tls);
     const signal = AbortSignal.timeout(maxQuestionTime);
-    // The request for the version returns the ID also to a user who may read no key.
-    const onVersion = () => undefined;
-    const store = await openEtcd({ endpoints: entry.endpoints, tls, timeouts, signal, onVersion, readOnly: true });
+    const store = await openEtcd({ endpoints: entry.endpoints, tls, timeouts, signal, readOnly: true });
     await rememberClusterId(entry, store).finally(() => store.close());
   } catch (error) {
     // The caller reports that the ID is unknown.
