@@ -28,7 +28,7 @@ const maxNamed = 3;
  */
 export function fieldHint(): string {
   return l10n.t(
-    'Only a field that exists and has a string, number or Boolean can match. Check its spelling and its full path, such as spec.template.spec.containers.image. Use ~ to match a part of the value, or to ignore case.',
+    'Only a field with a string, number or Boolean can match, and a missing field matches only != and only if its parent exists. Check its spelling and its full path, such as spec.template.spec.containers.image. Use ~ to match a part of the value, or to ignore case.',
   );
 }
 

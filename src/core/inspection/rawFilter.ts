@@ -4,10 +4,11 @@ import { decodePartly } from '../kubernetes/decodeValue';
 import { selectFields } from '../kubernetes/fieldSelection';
 import { helmReleaseStart } from '../kubernetes/helmRelease';
 import { fieldAt } from '../kubernetes/json';
+import { matchesMissingField } from '../kubernetes/matchFields';
 import { hasEnvelope } from '../kubernetes/objectEnvelope';
 import { schemaTable } from '../kubernetes/schema';
 import { isPacked } from '../kubernetes/unpackValue';
-import type { ValueQuery } from '../kubernetes/valueQuery';
+import type { FieldQuery, ValueQuery } from '../kubernetes/valueQuery';
 
 /** Letters and digits that JSON writes as escapes. Only decoding shows which words such a value has. */
 const escapedWord = /\\u00(?:3\d|[4-7])/i;
@@ -35,7 +36,12 @@ export class RawFilter {
       : words.filter(word => !isGenerated(word)).sort((a, b) => b.length - a.length)[0];
     this.word = word === undefined ? undefined : new RegExp(spellingsOf(word).join('|'), 'i');
     // JSON and YAML can escape other characters.
-    this.names = query.kind === 'field' ? query.path.filter(name => /^[\w/-]+$/.test(name)).map(spellingsOf) : [];
+    this.names =
+      query.kind === 'field'
+        ? listRequiredNames(query)
+            .filter(name => /^[\w/-]+$/.test(name))
+            .map(spellingsOf)
+        : [];
   }
 
   /** Returns false if the value cannot match. */
@@ -54,6 +60,11 @@ export class RawFilter {
       isPacked(value)
     );
   }
+}
+
+/** Of the path of a missing field, only the first name is certain to be that of a parent. */
+function listRequiredNames(query: FieldQuery): readonly string[] {
+  return matchesMissingField(query) ? query.path.slice(0, -1).slice(0, 1) : query.path;
 }
 
 /** Returns the text that every match contains; empty if the query has none. */

@@ -86,7 +86,8 @@ export function isQuoted(value: string): boolean {
 
 export interface FoundField {
   readonly path: FieldPath;
-  readonly value: JsonValue;
+  /** Absent for a field that is not set. */
+  readonly value?: JsonValue;
 }
 
 /**

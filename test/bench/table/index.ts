@@ -9,7 +9,7 @@
 import { processorTime } from '#test/support/processorTime';
 import { seededRandom } from '#test/support/seededRandom';
 import { tableRow } from '#test/support/tableRows';
-import { parseRowFilter } from '#vscode/browse/table/rowFilter';
+import { parseRowFilter, type RowFilter } from '#vscode/browse/table/rowFilter';
 import { RowList } from '#vscode/browse/table/rowList';
 
 const smallRows = 300;
@@ -40,7 +40,7 @@ function measure(rows: number) {
     list.put(createRow(index));
   }
   const sortMilliseconds = processorTime(() => list.setOrder({ column: 1, isDescending: false }));
-  const filterMilliseconds = processorTime(() => list.setFilter(parseRowFilter('!completed', true) ?? (() => true)));
+  const filterMilliseconds = processorTime(() => list.setFilter(parseRowFilter('!completed', true) as RowFilter));
   list.top = Math.floor(list.end / 2);
   const changeRows = () => {
     for (let count = 0; count < changes; count++) {

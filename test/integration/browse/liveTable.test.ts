@@ -284,7 +284,7 @@ describe('a live table', function () {
       'status=0': 5,
       'status!=1': 5,
       'cart-list|cart1-list': 2,
-      '!methods=get': 13,
+      '!methods=GET': 13,
     };
     for (const [filter, count] of Object.entries(counts)) {
       table.setFilter(filter);

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { seededRandom } from '#test/support/seededRandom';
 import { tableRow } from '#test/support/tableRows';
 import type { TableRow } from '#vscode/browse/table/rowCells';
-import { parseRowFilter } from '#vscode/browse/table/rowFilter';
 import { RowList } from '#vscode/browse/table/rowList';
 import { RowSelection } from '#vscode/browse/table/rowSelection';
 
@@ -21,7 +20,7 @@ describe('the rows of a table', () => {
     const rows = new Map<string, TableRow>();
     const isShown = (row: TableRow | undefined) => row !== undefined && row.cells.cells[1] !== 'Hidden';
     list.setOrder({ column: 1, isDescending: false });
-    list.setFilter(parseRowFilter('!hidden', true) ?? assert.fail());
+    list.setFilter(({ cells }) => cells[1] !== 'Hidden');
     let selected = new Set<string>();
     for (let step = 0; step < 12_000; step++) {
       if (step % 500 === 0) {
@@ -77,10 +76,5 @@ describe('the rows of a table', () => {
     assert.equal(selectedNames(), 'c');
     selection.move('pageDown', 3, true);
     assert.equal(selectedNames(), 'cde');
-  });
-
-  it('have no filter for a selector that is not valid, and take it as a text if they have no labels', () => {
-    assert.equal(parseRowFilter('-l app=(', true), undefined);
-    assert.ok(parseRowFilter('a=b', false)?.(tableRow('a=b', 'Running').cells));
   });
 });

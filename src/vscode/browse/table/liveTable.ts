@@ -56,7 +56,7 @@ export class LiveTable extends DisposableOwner {
   private wantedSort: TableSort | undefined;
   private currentSort: TableSort | undefined;
   private filterText = '';
-  private hasValidFilter = true;
+  private problemOfFilter: string | undefined;
   private listsAllKeys = false;
   /** The id of the row that gets the cursor as soon as it has been read. */
   private awaitedRow: string | undefined;
@@ -99,8 +99,9 @@ export class LiveTable extends DisposableOwner {
     return this.currentSort;
   }
 
-  get isFilterValid(): boolean {
-    return this.hasValidFilter;
+  /** Why the filter is not valid, as a sentence. */
+  get filterProblem(): string | undefined {
+    return this.problemOfFilter;
   }
 
   get isFiltered(): boolean {
@@ -155,10 +156,10 @@ export class LiveTable extends DisposableOwner {
 
   /** A filter also searches the keys within directories, and lists them instead. An invalid filter matches no row. */
   setFilter(text: string): void {
-    const matches = parseRowFilter(text, this.content.place !== undefined);
+    const filter = parseRowFilter(text, this.content.place !== undefined);
     this.filterText = text;
-    this.hasValidFilter = matches !== undefined;
-    this.list.setFilter(row => this.isListed(row) && matches?.(row) === true);
+    this.problemOfFilter = typeof filter === 'string' ? filter : undefined;
+    this.list.setFilter(row => this.isListed(row) && typeof filter !== 'string' && filter(row));
     if (this.hasDirectories) {
       this.arrangeColumns();
       for (const { row } of this.list.slice()) {

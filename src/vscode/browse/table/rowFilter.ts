@@ -1,5 +1,12 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError } from '#core/base/errors';
+import { hasWildcard, isPathPattern, keyPattern, wholePattern } from '#core/keyspace/keyPattern';
 import { matchesSelector, parseLabelSelector } from '#core/kubernetes/labelSelectors';
+import { fieldsThatMatch } from '#core/kubernetes/matchFields';
+import { hasHiddenMark } from '#core/kubernetes/shownValue';
+import { type FieldQuery, fieldQueryOrProblem, isQuoted } from '#core/kubernetes/valueQuery';
 import { problemStates } from '#protocol/tableMessages';
+import { errorSentence } from '#report/errors/errorSentences';
 import type { RowCells } from './rowCells';
 
 export type RowFilter = (row: RowCells) => boolean;
@@ -7,67 +14,78 @@ export type RowFilter = (row: RowCells) => boolean;
 export const leasedFilter = 'is:leased';
 export const lockFilter = 'is:lock';
 
-/** A selector with a set, such as `tier in (web, db)`, has spaces, but is one term. */
-const termPattern = /\S+\s+(?:in|notin)\s*\([^()]*\)\S*|\S+/g;
+/** These have spaces, but are one term: `tier in (web, db)`, `"a b"`, and `name = "a b"`. */
+const termPattern =
+  /\S+\s+(?:in|notin)\s*\([^()]*\)\S*|!?"[^"]*"|(?:\["[^"]*"\]|[^\s=!<>~])+ *(?!<\w+>)(?:!=|[=<>]=?|~) *(?:"[^"]*"|'[^']*'|\S*)|\S+/g;
 const selectorOption = /(?:^|\s)-l\s/;
+/** A label of such a name is rare. As a selector, `spec.replicas!=1` would match every object. */
+const fieldOfObject = /^\.?(?:metadata|spec|status|data)[.[]/;
 
 /**
  * Reads the filter of a table. A row must match all of its terms:
- * - `web`: a cell contains the text, in any case. Ages do not count, because a row would then match only for a moment.
- *   The value of an application's key counts too, with each field as `path=value`, so `status=0` finds a field,
- *   and `status!=1` finds one with any other value.
+ * - `web`, `"a=b"`: a cell or the value of an application's key contains the text, in any case. Ages do not count,
+ *   because a row would then match only for a moment.
  * - `web|cart`: either of the texts.
+ * - `web-*`, `old/*`: a pattern, as in a search of keys.
  * - `is:unhealthy`: the row has this state.
  * - `is:leased`, `is:lock`: the key has a lease, or holds or waits for a lock.
  * - `!web`, `!is:unhealthy`: the opposite.
- * - `app=web`, `tier in (a,b)`: a label selector. So is everything after `-l`, such as `-l !canary`.
+ * - `status=0`, `priority > 10`: a condition on a field, as in a search of values.
+ * - `app=web`, `tier in (a,b)`: for objects, a label selector instead. So is everything after `-l`, as in `-l !canary`.
  *
- * @param hasLabels False for keys that are no objects. Then every selector is a text.
- * @returns undefined if what follows `-l` is not a valid selector.
+ * @param hasLabels False for keys that are no objects.
+ * @returns a sentence if a condition or a selector is not valid.
  */
-export function parseRowFilter(text: string, hasLabels: boolean): RowFilter | undefined {
+export function parseRowFilter(text: string, hasLabels: boolean): RowFilter | string {
   const [terms = '', selector = ''] = hasLabels ? text.split(selectorOption) : [text];
-  const filters = (terms.match(termPattern) ?? []).map(term => parseTerm(term, hasLabels));
+  const parsed = (terms.match(termPattern) ?? []).map(term => parseTerm(term, hasLabels));
   if (selector.trim() !== '') {
-    const byLabels = parseSelector(selector);
-    if (!byLabels) {
-      return undefined;
-    }
-    filters.push(byLabels);
+    parsed.push(parseSelector(selector) ?? invalidSelectorText());
   }
-  return row => filters.every(matches => matches(row));
+  const filters = parsed.filter(each => typeof each !== 'string');
+  return parsed.find(each => typeof each === 'string') ?? (row => filters.every(matches => matches(row)));
 }
 
-function parseTerm(term: string, hasLabels: boolean): RowFilter {
-  const byLabels = hasLabels && /[=(]/.test(term) ? parseSelector(term) : undefined;
-  if (byLabels) {
-    return byLabels;
-  }
-  const [, field, value] = /^([^!=]+)!=(.+)$/.exec(term.toLowerCase()) ?? [];
-  if (field && !hasLabels) {
-    return row => {
-      const values = listFieldValues(row, field);
-      return values.length > 0 && !values.includes(value ?? '');
-    };
-  }
+function invalidSelectorText(): string {
+  return l10n.t('The label selector is not valid. Enter one such as app=web,tier!=db.');
+}
+
+function parseTerm(term: string, hasLabels: boolean): RowFilter | string {
   // The user is about to type the rest.
   if (term === '!' || (hasLabels && term === '-l')) {
     return () => true;
   }
-  if (term.startsWith('!')) {
-    const matches = parseWord(term.slice(1));
-    return row => !matches(row);
+  const isNegated = term.startsWith('!');
+  const positive = isNegated ? term.slice(1) : term;
+  const condition = isQuoted(positive) ? 'form' : fieldQueryOrProblem(positive);
+  if (hasLabels && condition !== 'form' && fieldOfObject.test(positive)) {
+    return l10n.t('In a table of objects, a condition tests a label. To test a field, use Search Values.');
   }
-  return parseWord(term);
+  const byLabels = hasLabels && /[=(]/.test(term) ? parseSelector(term) : undefined;
+  if (byLabels) {
+    return byLabels;
+  }
+  if (condition === 'form') {
+    const matches = parseWord(positive);
+    return row => matches(row) !== isNegated;
+  }
+  if (hasLabels) {
+    return invalidSelectorText();
+  }
+  if (typeof condition === 'string') {
+    return errorSentence(new EtcdscopeError('input.badCondition', { reason: condition }), { all: [] });
+  }
+  return row => testCondition(row, condition) === !isNegated;
 }
 
-/** @param field The end of a path, in lower case. */
-function listFieldValues({ value }: RowCells, field: string): readonly string[] {
-  const lines = value?.searchText.includes(`${field}=`) ? value.searchText.split('\n') : [];
-  return lines.flatMap(line => {
-    const path = line.slice(0, line.indexOf('='));
-    return path === field || path.endsWith(`.${field}`) ? line.slice(path.length + 1) : [];
-  });
+/** Returns undefined if that is unknown. Such a row matches neither way, because the user may delete all that match. */
+function testCondition({ value }: RowCells, condition: FieldQuery): boolean | undefined {
+  if (value?.fields === undefined) {
+    return value && !value.gap ? false : undefined;
+  }
+  const everyValue = { ...condition, operator: '~', value: '' } as const;
+  const isHidden = fieldsThatMatch(value.fields, everyValue).some(field => hasHiddenMark(String(field.value)));
+  return isHidden ? undefined : fieldsThatMatch(value.fields, condition).length > 0;
 }
 
 /** An object with unknown labels matches no selector, because the user may delete all that match. */
@@ -89,8 +107,31 @@ function parseWord(typed: string): RowFilter {
     return ({ lock }) => lock !== undefined;
   }
   // While the user types `web|`, the empty text must not match every row.
-  const alternatives = word === '|' ? [word] : word.split('|').filter(each => each !== '');
-  const contains = (text: string) => alternatives.some(each => text.includes(each));
+  const texts = word === '|' ? [typed] : typed.split('|').filter(each => each !== '');
+  const alternatives = isQuoted(typed) ? [createTextFilter(typed.slice(1, -1))] : texts.map(parseAlternative);
+  return row => alternatives.some(matches => matches(row));
+}
+
+function parseAlternative(text: string): RowFilter {
+  if (!hasWildcard(text)) {
+    return createTextFilter(text);
+  }
+  if (isPathPattern(text)) {
+    const isWhole = wholePattern(text);
+    return ({ name, cells }) => isWhole(name) || cells.some(cell => typeof cell === 'string' && isWhole(cell));
+  }
+  const matches = keyPattern(text);
+  // Each field has its own line.
+  return createCellFilter(searched => searched.split('\n').some(matches));
+}
+
+function createTextFilter(text: string): RowFilter {
+  const wanted = text.toLowerCase();
+  return createCellFilter(searched => searched.includes(wanted));
+}
+
+/** @param matches Gets texts in lower case. */
+function createCellFilter(matches: (text: string) => boolean): RowFilter {
   return ({ cells, value }) =>
-    contains(value?.searchText ?? '') || cells.some(cell => typeof cell === 'string' && contains(cell.toLowerCase()));
+    matches(value?.searchText ?? '') || cells.some(cell => typeof cell === 'string' && matches(cell.toLowerCase()));
 }

@@ -88,9 +88,9 @@ function phraseProblem(state: ProblemState, count: string): string {
   }
 }
 
-function phraseEmptiness({ list, freshness, isFilterValid }: LiveTable, isComplete: boolean): string {
-  if (!isFilterValid) {
-    return l10n.t('The label selector is not valid. Enter one such as app=web,tier!=db.');
+function phraseEmptiness({ list, freshness, filterProblem }: LiveTable, isComplete: boolean): string {
+  if (filterProblem) {
+    return filterProblem;
   }
   if (freshness.kind === 'reading') {
     return l10n.t('Reading…');

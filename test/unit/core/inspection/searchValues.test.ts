@@ -199,7 +199,37 @@ describe('searchValues', () => {
 
   it('finds fields in every document of a YAML stream', async () => {
     const stored = [['/a', bytesFromText('---\ntier: a\n---\nother: 1\n--- # last\nx: 1\ntier: b\n')] as const];
-    assert.deepEqual(await search(parseFieldQuery('tier != c'), stored), [['/a', ['1: [tier: a]', '6: [tier: b]'], 2]]);
+    assert.deepEqual(await search(parseFieldQuery('tier != c'), stored), [
+      ['/a', ['1: [tier: a]', '2: [tier: <none>]', '6: [tier: b]'], 3],
+    ]);
+  });
+
+  it('finds a missing field with != only if its parent exists', async () => {
+    const pod = (name: string, spec: object) =>
+      encoded(`/registry/pods/a/${name}`, {
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata: { name, namespace: 'a', labels: { a: name } },
+        spec,
+      });
+    const stored = [
+      pod('empty', { securityContext: {}, containers: [{ name: 'a', command: ['sh'] }, { name: 'b' }] }),
+      pod('false', { securityContext: { runAsNonRoot: false } }),
+      pod('none', {}),
+      pod('other', { securityContext: { runAsUser: 1 } }),
+      pod('true', { securityContext: { runAsNonRoot: true } }),
+    ];
+    const expected = {
+      'spec.securityContext.runAsNonRoot != true': 'empty false other',
+      'spec.securityContext.runAsNonRoot != null': 'false true',
+      'spec.containers.command != sh': 'empty',
+      'metadata.labels.app.kubernetes.io/name != web': 'empty false none other true',
+      'spec.template.spec.hostPID != true': '',
+    };
+    for (const [condition, names] of Object.entries(expected)) {
+      const found = await search(parseFieldQuery(condition), stored);
+      assert.equal(found.map(([key]) => String(key).split('/').at(-1)).join(' '), names, condition);
+    }
   });
 
   it('finds where a field is set, also if it is an object', async () => {

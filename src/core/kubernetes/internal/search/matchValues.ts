@@ -5,6 +5,7 @@ import type { DecodedValue } from '../../decodedValue';
 import { decodePartly } from '../../decodeValue';
 import { type FieldSelection, selectFields } from '../../fieldSelection';
 import { isJsonObject, withValueAt } from '../../json';
+import { fieldsThatMatch, matchesMissingField } from '../../matchFields';
 import { hasEnvelope } from '../../objectEnvelope';
 import { findOneLineJson } from '../../plainJson';
 import type { FieldPlace } from '../../referencesInText';
@@ -18,7 +19,6 @@ import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
 import { locateFields } from '../references/findReferences';
 import { type FoundLines, LineMatcher, maxLines } from './lineMatcher';
-import { fieldsThatMatch } from './matchFields';
 
 /** Characters of a field and its value. */
 const maxFieldText = 240;
@@ -166,13 +166,14 @@ function matchFields(
   let count = 0;
   let start = 0;
   for (const document of text.split(/^(?=---\s)/m)) {
-    if (mayHaveField(document, query.path)) {
+    if (mayMatch(document, query)) {
       const relevant = relevantLines(document, query.path);
       if (!mayParse(relevant)) {
         return undefined;
       }
       const located = locateFields(relevant);
-      const found = located && fieldsThatMatch(located.object, query);
+      // A mapping has no lines left if it lacks the field.
+      const found = located && fieldsThatMatch(located.object ?? {}, query);
       if (!found) {
         return undefined;
       }
@@ -187,16 +188,29 @@ function matchFields(
   return { lines, count };
 }
 
-/** Returns false for most texts that are not YAML, or have no such field. */
-function mayHaveField(text: string, path: readonly string[]): boolean {
-  return [':', ' :', '":', "':"].some(end => text.includes(`${path.at(-1)}${end}`));
+/** Returns false for most texts that are not YAML, or have neither the field nor a parent that can lack it. */
+function mayMatch(text: string, query: FieldQuery): boolean {
+  const { path } = query;
+  const hasName = (name: string | undefined) => [':', ' :', '":', "':"].some(end => text.includes(`${name}${end}`));
+  if (hasName(path.at(-1))) {
+    return true;
+  }
+  if (!matchesMissingField(query)) {
+    return false;
+  }
+  const firstLine = /^(?!#|---).+/m.exec(text.slice(0, maxHeader))?.[0] ?? '';
+  return path.length > 1 ? hasName(path[0]) : beginsField.test(firstLine);
 }
+
+/** Characters of comments that can precede the first field of a text. */
+const maxHeader = 4096;
 
 /** @param numbersOf returns the numbers of the first lines. They are 0 where it returns none. */
 function foundLines(found: readonly FoundField[], numbersOf: () => readonly number[]): FoundLines {
   const numbers = found.length > 0 ? numbersOf() : [];
   const lines = found.slice(0, maxLines).map(({ path, value }, index) => {
-    const text = `${shownPathText(path)}: ${isJsonObject(value) ? '{…}' : value}`.slice(0, maxFieldText);
+    const shown = isJsonObject(value) ? '{…}' : String(value);
+    const text = `${shownPathText(path)}: ${value === undefined ? '<none>' : shown}`.slice(0, maxFieldText);
     return { line: numbers[index] ?? 0, column: 0, text, start: 0, end: text.length };
   });
   return { lines, count: found.length };
@@ -205,7 +219,14 @@ function foundLines(found: readonly FoundField[], numbersOf: () => readonly numb
 /** Returns the lines of the first fields in JSON. */
 function linesInJson(text: string, found: readonly FoundField[]): readonly number[] {
   const root = parseTree(text);
-  return found.slice(0, maxLines).map(({ path }) => lineAt(text, root && findNodeAtLocation(root, [...path])?.offset));
+  return found
+    .slice(0, maxLines)
+    .map(({ path }) =>
+      lineAt(
+        text,
+        root && (findNodeAtLocation(root, [...path]) ?? findNodeAtLocation(root, path.slice(0, -1)))?.offset,
+      ),
+    );
 }
 
 function lineAt(text: string, offset = 0): number {
@@ -217,7 +238,9 @@ function linesInText(text: string, places: readonly FieldPlace[], found: readonl
   const starts = new Map(
     places.filter(({ isFieldName }) => !isFieldName).map(({ path, start }) => [JSON.stringify(path), start]),
   );
-  return found.slice(0, maxLines).map(({ path }) => lineAt(text, starts.get(JSON.stringify(path))));
+  return found
+    .slice(0, maxLines)
+    .map(({ path }) => lineAt(text, starts.get(JSON.stringify(path)) ?? starts.get(JSON.stringify(path.slice(0, -1)))));
 }
 
 /**
@@ -236,9 +259,11 @@ function linesInDocument(decoded: DecodedValue, found: readonly FoundField[]): r
     .split('\n')
     .entries()) {
     for (const [, index] of line.matchAll(/etcdscope-found-(\d{1,2})-field/g)) {
-      numbers[Number(index)] = number + added;
-      // A mark has one line, and its value can have several.
-      added += writeYaml({ a: fields[Number(index)]?.value ?? null }).split('\n').length - 2;
+      const value = fields[Number(index)]?.value;
+      // A mark has one line. Its value can have several, and a missing field is shown at the line before its mark.
+      const ownLines = value === undefined ? 0 : writeYaml({ a: value }).split('\n').length - 1;
+      numbers[Number(index)] = Math.max(0, number + added - Number(ownLines === 0));
+      added += ownLines - 1;
     }
   }
   return numbers;
