@@ -93,6 +93,16 @@ describe('replacing in values', function () {
     assert.deepEqual(await values(), new Set(['höst=old\r\nold\n', 'theirs']));
   });
 
+  it('leaves text in a different case alone', async function () {
+    await cluster.put('/case/both', 'db.old DB.OLD');
+    await cluster.put('/case/upper', 'DB.OLD');
+    await answering(this, ['Replace'], () =>
+      replaceInValues({ connectionId, prefix: bytesFromText('/case/') }, 'db.old', 'db.new'),
+    );
+    assert.equal(valueText(await cluster.get('/case/both')), 'db.new DB.OLD');
+    assert.equal(valueText(await cluster.get('/case/upper')), 'DB.OLD');
+  });
+
   it('writes a single key, and leaves nothing unsaved behind', async function () {
     await cluster.put('/single', '\ufeffold');
     await answering(this, ['Replace'], () =>

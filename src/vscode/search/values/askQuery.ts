@@ -88,7 +88,7 @@ function meaningsOf(text: string, field: ValueQuery | undefined): readonly Query
   return presentItems([
     field && item(l10n.t('Search the Field'), 'symbol-field', field),
     item(l10n.t('Search the Text'), 'search', { kind: 'text', text }),
-    text !== text.toLowerCase() &&
+    text.toUpperCase() !== text.toLowerCase() &&
       item(l10n.t('Search the Text, Match Case'), 'case-sensitive', { kind: 'text', text, isCaseSensitive: true }),
     item(l10n.t('Search the Regular Expression'), 'regex', { kind: 'regularExpression', text }),
   ]);

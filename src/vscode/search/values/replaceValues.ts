@@ -66,20 +66,20 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
     return false;
   }
   const title = l10n.t('Replace in Values');
-  const replacement = await showInputBox({
-    title,
-    prompt: isAll
-      ? l10n.t("The text that replaces '{0}' in all keys that have it. You see the changes first.", shortened(text))
-      : l10n.t(
-          "The text that replaces '{0}' in {1}. You see all changes first.",
-          shortened(text),
-          keysText(found.length),
-        ),
-  });
+  const prompt = isAll
+    ? l10n.t("The text that replaces '{0}' in all keys that have it. You see the changes first.", shortened(text))
+    : l10n.t(
+        "The text that replaces '{0}' in {1}. You see all changes first.",
+        shortened(text),
+        keysText(found.length),
+      );
+  const caseNotes = query.isCaseSensitive ? [] : [l10n.t('Text in a different case is not replaced.')];
+  const replacement = await showInputBox({ title, prompt: [prompt, ...caseNotes].join(' ') });
   if (replacement === undefined) {
     return false;
   }
-  const changes: readonly TextChange[] = [{ query, replacement }];
+  // Finding too much costs nothing. Replacing it would change other names, such as DB_HOST for db_host.
+  const changes: readonly TextChange[] = [{ query: { ...query, isCaseSensitive: true }, replacement }];
   const reader = await readableReader(connections, connectionId);
   const generation = connections.find(connectionId)?.generation;
   const wanted: ReplacementRequest = {
@@ -98,7 +98,7 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
     });
   });
   if (planned.count === 0) {
-    void showInformationMessage([nothing, ...skippedSentences(planned.kept)].join(' '));
+    void showInformationMessage([nothing, ...caseNotes, ...skippedSentences(planned.kept)].join(' '));
     return false;
   }
   const replacer = await createReplacer(wanted, reader.etcdPrefixes);
