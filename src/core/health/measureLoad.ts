@@ -162,7 +162,7 @@ async function writtenSince(store: EtcdReader, from: bigint, outer?: AbortSignal
           const count = counts.get(name) ?? { key: new Uint8Array(Buffer.from(name, 'latin1')), writes: 0, bytes: 0 };
           count.writes++;
           count.bytes += update.value?.length ?? 0;
-          hasRoom &&= counts.size < maxKeys;
+          hasRoom &&= counts.has(name) || counts.size < maxKeys;
           if (hasRoom) {
             counts.set(name, count);
           }

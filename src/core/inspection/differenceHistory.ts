@@ -40,19 +40,20 @@ export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader
       until = asked.until ?? (await currentRevision(later, { signal }));
       const found: (KeyDifference & { readonly rank: number; readonly revision: bigint })[] = [];
       let bytes = 0;
-      const isFull = () => found.length >= maxDifferences || bytes > maxKeyBytes;
+      let isCut = false;
       for await (const difference of compareKeyspaces(earlier, later, {
         ...{ prefix, leftRevision: since, rightRevision: until, signal },
         onProgress: ({ compared, total }) => progress?.(compared / Math.max(1, total)),
       })) {
+        isCut = found.length === maxDifferences || bytes > maxKeyBytes;
+        if (isCut) {
+          break;
+        }
         const { key, right } = difference;
         const rank = order.indexOf(describeRegistryKey(key, etcdPrefixes)?.resource ?? '*');
         const revision = right?.modRevision ?? until;
         found.push({ ...difference, key: new Uint8Array(key), rank: rank < 0 ? order.indexOf('*') : rank, revision });
         bytes += key.length;
-        if (isFull()) {
-          break;
-        }
       }
       // A deletion has no revision here, and a Pod is deleted before it is replaced.
       const placeOf = ({ rank, right }: (typeof found)[number]) =>
@@ -76,7 +77,7 @@ export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader
         take({ key, id: latin1FromBytes(key), revision, action, lease, value, before });
         await yieldIfDue();
       }
-      return { since, until, gap: isFull() ? 'limit' : undefined };
+      return { since, until, gap: isCut ? 'limit' : undefined };
     },
   };
 }

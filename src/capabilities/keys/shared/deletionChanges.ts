@@ -153,7 +153,7 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
   }
   const kubernetes = kubernetesLine([prefix, ...keys], cluster.etcdPrefixes);
   const { keyValues: first } = await store.range({ ...prefixRange(prefix), keysOnly: true, limit: maxLockKeys });
-  const task = l10n.t('Deleting {0}…', keysText(count));
+  const task = l10n.t('Deleting {0}', keysText(count));
   return {
     effects: [{ action: 'delete', prefix, count }],
     ...questionOf(configuration, {

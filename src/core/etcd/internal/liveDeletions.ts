@@ -26,8 +26,13 @@ export async function liveDeletions(
     const oldest = await oldestRevision(source, first.key, revision, options);
     const since = revision - oldest > maxPastRevisions ? revision - maxPastRevisions : oldest;
     const found = new LRUCache<string, Deletion>({ max: maxDeletions });
+    let dropped = 0;
     const take = ({ key, modRevision }: { readonly key: Uint8Array; readonly modRevision: bigint }): void => {
-      found.set(latin1FromBytes(key), { key, revision: modRevision });
+      const name = latin1FromBytes(key);
+      if (found.size === maxDeletions && !found.has(name)) {
+        dropped++;
+      }
+      found.set(name, { key, revision: modRevision });
     };
     try {
       let isComplete = true;
@@ -39,8 +44,8 @@ export async function liveDeletions(
         deletions: [...found.values()].sort((a, b) => compareBytes(a.key, b.key)),
         since,
         revision,
-        isComplete: isComplete && found.size < maxDeletions,
-        ...(isComplete && found.size >= maxDeletions && { limit: maxDeletions }),
+        isComplete: isComplete && dropped === 0,
+        ...(isComplete && dropped > 0 && { limit: maxDeletions }),
       };
     } catch (error) {
       if (!hasCode(error, 'revision.compacted') || compactions === maxCompactions) {

@@ -55,6 +55,7 @@ export async function deadWebhooks(
   const reasons = new Map<string, DeadWebhook['reason'] | undefined>();
   const found: DeadWebhook[] = [];
   const byUrl: string[] = [];
+  let hasAllServices = true;
   const inspectObject = async (resource: string, object: JsonValue | undefined) => {
     const name = textAt(object, 'metadata', 'name')?.slice(0, maxCharacters) ?? '';
     const clients = requiredClients(object);
@@ -65,6 +66,7 @@ export async function deadWebhooks(
       if (!reasons.has(service) && reasons.size < maxServices) {
         reasons.set(service, await whyUnreachable(reader, registry, service, options));
       }
+      hasAllServices &&= reasons.has(service);
       const reason = reasons.get(service);
       if (reason) {
         found.push({ resource, name, service, reason });
@@ -79,13 +81,13 @@ export async function deadWebhooks(
         await yieldIfDue();
         bytes += value.length;
         await inspectObject(resource, decodeValue(key, value).object);
-        if (bytes > maxBytes || found.length >= maxFound) {
+        if (bytes > maxBytes || found.length > maxFound) {
           return { dead: found.slice(0, maxFound), byUrl, isWhole: false };
         }
       }
     }
   }
-  return { dead: found, byUrl, isWhole: reasons.size < maxServices };
+  return { dead: found, byUrl, isWhole: hasAllServices };
 }
 
 function requiredClients(object: JsonValue | undefined): readonly (JsonValue | undefined)[] {

@@ -19,7 +19,7 @@ export class PodCounts {
     const uid = textAt(resource === 'pods' ? ownerOf(object) : object?.metadata, 'uid')?.slice(0, 36);
     const count = this.byOwner.get(uid) ?? 0;
     if (resource === 'pods' && this.isComplete) {
-      this.isComplete = object !== undefined && this.byOwner.set(uid, count + 1).size < maxOwners;
+      this.isComplete = object !== undefined && this.byOwner.set(uid, count + 1).size <= maxOwners;
       this.registry = registry;
     }
     // Without any Pod, the Pods can be in a different etcd.
