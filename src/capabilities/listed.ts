@@ -50,6 +50,23 @@ export async function collectPage<T>(all: AsyncIterable<T> | Iterable<T>, page: 
   return listed;
 }
 
+/** Yields the items of a page for a stream, which has no default limit. It reads no item after the last one. */
+export async function* streamPage<T>(
+  all: AsyncIterable<T>,
+  { limit = Number.POSITIVE_INFINITY, skip = 0 }: Page,
+): AsyncGenerator<T> {
+  let count = 0;
+  for await (const item of all) {
+    count++;
+    if (count > skip) {
+      yield item;
+    }
+    if (count === skip + limit) {
+      return;
+    }
+  }
+}
+
 export function firstOfPage<T>(page: Listed<T>, count: number): Listed<T> {
   return { ...page, items: page.items.slice(0, count) };
 }

@@ -62,8 +62,28 @@ export async function withResolvedName<Given>(
   typedInput: Given,
   context: RunContext,
 ): Promise<readonly [Given, RunContext]> {
+  const input = typedInput as Input;
+  const resolving = resolveFields(capability, source, input, context);
+  // They share their round trips. The error of a name is preferred, because it lists the keys that may be meant.
+  const checking = refuseHiddenNamespace(source, input, context);
+  await Promise.allSettled([resolving, checking]);
+  const resolved = await resolving;
+  await checking;
   // Only the fields with names change, and they keep their types.
-  return (await resolveFields(capability, source, typedInput as Input, context)) as readonly [Given, RunContext];
+  return resolved as readonly [Given, RunContext];
+}
+
+/** @throws EtcdscopeError `input.notOneObject` if the input has a namespace, but the keys do not show namespaces. */
+async function refuseHiddenNamespace({ reader }: Source, input: Input, { signal }: RunContext): Promise<void> {
+  const words = (input.in ?? 'keys') === 'keys' ? (input.text ?? input.key) : undefined;
+  const namespace = input.namespace ?? /(?:^| )(?:-n|--namespace)[ =]([a-z\d-]+)/.exec(String(words))?.[1];
+  if (typeof namespace !== 'string') {
+    return;
+  }
+  const { hidesNamespace } = await import('./search/unknownLayout');
+  if (await hidesNamespace(reader, namespace, { signal })) {
+    throw new EtcdscopeError('input.notOneObject', { reason: 'namespaceLayout' });
+  }
 }
 
 async function resolveFields(

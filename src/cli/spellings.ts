@@ -253,7 +253,7 @@ export const spellings: Readonly<Record<string, Spelling>> = {
     options: {
       '--prefix': ignore,
       '--prev-kv': ignore,
-      '--progress-notify': ignore,
+      '--progress-notify': refuse('print the progress notifications of a watch. It says when the watch is interrupted'),
       // etcdctl begins at the revision, and `--since` begins after it.
       '--rev=': value => {
         if (!/^\d+$/.test(value)) {
@@ -341,6 +341,7 @@ export const differences: Readonly<Record<string, readonly string[]>> = {
     'A backslash in a key begins a byte, as in \\x00. Write a backslash itself as \\\\.',
     '--sort-by sorts the whole range before --limit applies. etcd does that only if --order is given too.',
     'There is no default namespace. Without -n, get reads all namespaces.',
+    '--count-only counts the whole range, so it refuses --limit and --sort-by. --chunk-size does not change the output.',
     'One object is printed as YAML. For its row of the table, add -o wide.',
     '-o name prints keys, and the objects are as stored, without the defaults of the API server.',
   ],

@@ -10,8 +10,9 @@ import { compressedObjectText } from '#report/compressedTexts';
 import { keyFromInput } from '#report/keyInput';
 import type { Capability, RunContext } from '../capability';
 import { readerAt } from '../keyContent';
+import { findOption, refuseOptions } from '../refuseOptions';
 import type { Source } from '../source';
-import { findOption, type GetInput, getInput, rangeOptions, refuseOptions, refusePage, tableRequest } from './getInput';
+import { type GetInput, getInput, rangeOptions, tableRequest } from './getInput';
 import { streamNames } from './listCapability';
 import { describeAges, describePage, formatObjectTables, objectTablesView } from './objectTablesView';
 import { formatObject, printColumns, printDocument, printJsonPath } from './printObjects';
@@ -41,14 +42,17 @@ export const getCapability: Capability<'keyspace', GetInput, ReadValue | ObjectT
   input: getInput,
   run: async (source, input, context) => {
     refuseWatch(input);
-    refuseOptions(input, [...rangeOptions, 'template'], l10n.t('A report'));
+    refuseOptions(input, [...rangeOptions, 'template', 'noHeaders'], l10n.t('A report'));
     const { named } = context;
     if (named?.kind !== 'directory') {
+      refuseOptions(input, ['showLabels'], l10n.t('The report of one key'));
       return readNamedValue(source, input, context);
     }
+    refuseOptions(input, ['showManagedFields'], l10n.t('A table'));
     context.completeness?.isAbout((named.directories ?? [named.key]).map(prefixRange));
     // People share reports. The streams print what kubectl prints.
-    return readTables(source, { ...tableRequest(input, named), hidesSecrets: true }, input, context);
+    const request = { ...tableRequest(input, named), showLabels: input.showLabels, hidesSecrets: true };
+    return readTables(source, request, input, context);
   },
   report: result => ('tables' in result ? objectTablesView(result) : valueView(result)),
   takesDirectory: true,
@@ -94,7 +98,7 @@ async function* printValue(source: Source, input: GetInput, context: RunContext)
     yield* streamTables('narrow', source, input, context);
     return;
   }
-  refuseOptions(input, ['skip', 'fieldSelector'], l10n.t('One key'));
+  refuseOptions(input, ['fieldSelector'], l10n.t('One key'));
   const read = await readNamedValue(source, input, context);
   yield printed(read, read.text);
   if (read.content.format === 'kubernetes-compressed') {
@@ -124,6 +128,7 @@ async function* printEtcdctlJson(
     yield* printJson(source, input, context);
   } else {
     refuseWatch(input);
+    refuseOptions(input, ['showLabels', 'template'], '-w json');
     const read = await readNamedValue(source, input, context);
     yield addRangeFields(formatObject('json', read, input, context), read);
   }
@@ -174,12 +179,12 @@ async function* streamTables(
 ): AsyncGenerator<string> {
   const { named } = context;
   const { noHeaders, showLabels } = input;
+  refuseOptions(input, ['showManagedFields'], l10n.t('A table'));
   const scope = named?.kind === 'directory' ? tableRequest(input, named) : rowRequest(source, input);
   const request = { ...scope, width, noHeaders, showLabels };
   const throwIfMissing = () => request.key && readNamedValue(source, input, context);
   if (input.watch) {
-    refusePage(input);
-    refuseOptions(input, ['fieldSelector', 'sortBy'], '--watch');
+    refuseOptions(input, ['limit', 'skip', 'fieldSelector', 'sortBy'], '--watch');
     if (named?.objects) {
       throw new EtcdscopeError('input.badOption', {
         reason: 'conflict',
@@ -222,7 +227,9 @@ function notePage(result: ObjectTables, { limit, skip }: GetInput, { warn, compl
  * Returns the request for a table with the one object that the input names.
  * @throws EtcdscopeError `input.notOneObject`.
  */
-function rowRequest({ etcdPrefixes }: Source, { key: name, at, selector, fieldSelector }: GetInput): TableRequest {
+function rowRequest({ etcdPrefixes }: Source, input: GetInput): TableRequest {
+  const { key: name, at, selector, fieldSelector } = input;
+  refuseOptions(input, ['skip'], l10n.t('One key'));
   const key = keyFromInput(name);
   if (describeRegistryKey(key, etcdPrefixes)?.name === undefined) {
     throw new EtcdscopeError('input.notOneObject', { name, reason: 'table' });
@@ -235,18 +242,19 @@ function rowRequest({ etcdPrefixes }: Source, { key: name, at, selector, fieldSe
 
 /** Yields the key, or the keys of the objects. */
 async function* names(source: Source, input: GetInput, context: RunContext): AsyncGenerator<string> {
+  refuseOptions(input, ['showManagedFields'], '-o name');
   if (context.named?.kind !== 'directory') {
     yield `${keyText((await readNamedValue(source, input, context)).keyValue.key)}\n`;
     return;
   }
-  refusePage(input);
   const request = tableRequest(input, context.named);
-  if (request.selector || input.fieldSelector || input.sortBy || context.named.objects) {
+  const isFiltered = request.selector !== undefined || input.fieldSelector !== undefined;
+  if (isFiltered || findOption(input, ['sortBy', 'limit', 'skip']) || context.named.objects) {
     // A script could delete what it gets, so an object with unknown labels is omitted.
     const result = await readTables(source, request, input, context);
     notePage(result, input, context);
     for (const { rows } of result.tables) {
-      yield rows.map(({ key, health }) => (health === 'unreadable' ? '' : `${key}\n`)).join('');
+      yield rows.map(({ key, health }) => (isFiltered && health === 'unreadable' ? '' : `${key}\n`)).join('');
     }
     return;
   }

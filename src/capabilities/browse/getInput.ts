@@ -1,12 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '#core/base/errors';
 import type { ShapeType } from '#core/base/shape';
 import { parseLabelSelector } from '#core/kubernetes/labelSelectors';
 import { field, inputOf, inTerminal } from '../capability';
-import { optionName } from '../commandText';
 import { atField } from '../keyContent';
 import { limitField, pageFields } from '../listed';
 import { namespaceFields, objectField, rangeFields } from '../nameFields';
+import { refuseOptions } from '../refuseOptions';
 import type { Named } from '../search/shared/resolveName';
 import type { TableRequest } from './shared/objectTables';
 
@@ -48,11 +47,8 @@ export const getInput = inputOf({
 });
 export type GetInput = ShapeType<typeof getInput>;
 
-/** @throws EtcdscopeError `input.notOneObject`, because a script must not get more objects than it has asked for. */
-export function refusePage({ key, limit, skip }: GetInput): void {
-  if (limit !== undefined || skip !== undefined) {
-    throw new EtcdscopeError('input.notOneObject', { name: key, reason: 'page' });
-  }
+export function refusePage(input: GetInput): void {
+  refuseOptions(input, ['limit', 'skip'], l10n.t('This format'));
 }
 
 export function tableRequest(input: GetInput, { key, directories = [key] }: Named): TableRequest {
@@ -76,24 +72,3 @@ export const rangeOptions: readonly Name[] = [
   'minModRev',
   'maxModRev',
 ];
-
-/** Returns the first of some options that the input has, as it is typed. */
-export function findOption(input: GetInput, names: readonly Name[]): string | undefined {
-  const name = names.find(each => input[each] !== undefined && input[each] !== false);
-  if (name === 'rangeEnd') {
-    return l10n.t('a range of keys');
-  }
-  return name && optionName(name);
-}
-
-/**
- * Refuses options that would have no effect, because a script would take their output for what it has asked for.
- * @param other What they conflict with, such as `-o yaml`. Undefined if that is not given.
- * @throws EtcdscopeError `input.badOption`.
- */
-export function refuseOptions(input: GetInput, names: readonly Name[], other: string | undefined): void {
-  const found = findOption(input, names);
-  if (found !== undefined && other !== undefined) {
-    throw new EtcdscopeError('input.badOption', { reason: 'conflict', name: other, found });
-  }
-}

@@ -20,6 +20,7 @@ import { atField, delimiterField, namedReader, zeroDelimitedText } from '../keyC
 import { createLeaseTest, leaseSelectionField, selectByLease } from '../leaseSelection';
 import { collectPage, defaultLimit, headlineWithPage, limitField } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
+import { findOption, refuseOptions } from '../refuseOptions';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 
@@ -52,6 +53,9 @@ export interface Listing {
 const maxChildren = 10_000;
 
 function chooseLevel({ configuration, reader }: Source, input: Input, { named }: RunContext) {
+  // These list the keys of all levels.
+  const flat = named?.kind === 'directory' ? l10n.t('A type of objects') : findOption(input, ['recursive', 'lease']);
+  refuseOptions(input, ['delimiter'], flat);
   const prefix = prefixFromInput(input.prefix ?? '');
   const start = input.start === undefined ? undefined : keyFromInput(input.start);
   return {

@@ -20,8 +20,9 @@ import { keysText } from '#report/messageText';
 import { jsonLine } from '#report/writers/dataFormats';
 import type { RunContext } from '../capability';
 import { readerAt } from '../keyContent';
+import { findOption, refuseOptions } from '../refuseOptions';
 import type { Source } from '../source';
-import { findOption, type GetInput, rangeOptions, refuseOptions } from './getInput';
+import { type GetInput, rangeOptions } from './getInput';
 import { HeldSize } from './heldSize';
 import { type ReadValue, readNamedValue, readValue } from './readValue';
 
@@ -52,17 +53,22 @@ class RangeReading {
     private readonly input: GetInput,
     private readonly context: RunContext,
   ) {
-    const objectOptions = ['selector', 'fieldSelector', 'watch', 'skip', 'showLabels', 'template'] as const;
-    refuseOptions(input, objectOptions, findOption(input, rangeOptions));
+    const objectOptions = ['selector', 'fieldSelector', 'watch', 'showLabels', 'template'] as const;
+    refuseOptions(input, objectOptions, findOption(input, rangeOptions) ?? '-o fields');
     refuseOptions(input, ['rangeEnd'], findOption(input, ['prefix']));
-    refuseOptions(input, ['printValueOnly', 'countOnly'], findOption(input, ['keysOnly']));
+    refuseOptions(input, ['printValueOnly', 'countOnly', 'showManagedFields'], findOption(input, ['keysOnly']));
+    refuseOptions(
+      input,
+      ['limit', 'skip', 'order', 'sortBy', 'hex', 'printValueOnly'],
+      findOption(input, ['countOnly']),
+    );
     // etcd counts without regard to these bounds.
     refuseOptions(input, ['minCreateRev', 'maxCreateRev', 'minModRev', 'maxModRev'], findOption(input, ['countOnly']));
     this.spans = findSpans(input, context);
     context.completeness?.isAbout(this.spans);
   }
 
-  /** Yields the keys in the order of the input, up to its limit. */
+  /** Yields the keys of the page that the input selects, in its order. */
   async *pages(): AsyncGenerator<readonly KeyValue[]> {
     const { input, context } = this;
     const reader = await readerAt(this.source.reader, input.at, context);
@@ -89,11 +95,12 @@ class RangeReading {
   }
 
   private async *readInKeyOrder(reader: KeyspaceReader): AsyncGenerator<readonly KeyValue[]> {
-    let left = this.input.limit ?? Number.POSITIVE_INFINITY;
-    for await (const page of this.walk(reader, this.input.keysOnly === true)) {
-      yield page.slice(0, left);
-      left -= page.length;
-      if (left < 0) {
+    const { skip = 0, limit = Number.POSITIVE_INFINITY, keysOnly = false } = this.input;
+    let walked = 0;
+    for await (const page of this.walk(reader, keysOnly)) {
+      yield page.slice(Math.max(0, skip - walked), skip + limit - walked);
+      walked += page.length;
+      if (walked > skip + limit) {
         this.hasMore = true;
         return;
       }
@@ -102,7 +109,7 @@ class RangeReading {
 
   /** Sorts the keys without their values, so that `--limit 1` does not transfer all of them. */
   private async *readSorted(reader: KeyspaceReader): AsyncGenerator<readonly KeyValue[]> {
-    const { sortBy = 'KEY', order, limit, keysOnly } = this.input;
+    const { sortBy = 'KEY', order, skip = 0, limit = Number.POSITIVE_INFINITY, keysOnly } = this.input;
     const target = sortBy.toUpperCase();
     const compare = comparisons.get(target);
     if (!compare) {
@@ -116,8 +123,8 @@ class RangeReading {
         all.push(keyValue);
       }
     }
-    const sorted = all.sort(order === 'DESCEND' ? (a, b) => compare(b, a) : compare).slice(0, limit);
-    this.hasMore = sorted.length < all.length;
+    const sorted = all.sort(order === 'DESCEND' ? (a, b) => compare(b, a) : compare).slice(skip, skip + limit);
+    this.hasMore = skip + limit < all.length;
     const batched = new BatchedReader(reader, { signal: this.context.signal });
     const addValue = async (keyValue: KeyValue) =>
       (await batched.range({ key: keyValue.key, revision: this.revision })).keyValues;
@@ -266,6 +273,7 @@ function formatKeyAsJson({ key, createRevision, modRevision, version, value, lea
  * Yields the JSON of etcdctl, in which keys and values are the stored bytes in base64. @throws as {@link printRange}.
  */
 export async function* printRangeJson(source: Source, input: GetInput, context: RunContext): AsyncGenerator<string> {
+  refuseOptions(input, ['printValueOnly', 'hex'], 'JSON');
   const reading = new RangeReading(source, input, context);
   let hasKeys = false;
   for await (const page of reading.pages()) {
@@ -297,6 +305,7 @@ export function addRangeFields(json: string, { keyValue, source }: ReadValue): s
 
 /** Yields etcdctl's format `fields`, which has one field in each line. @throws as {@link printRange}. */
 export async function* printRangeFields(source: Source, input: GetInput, context: RunContext): AsyncGenerator<string> {
+  refuseOptions(input, ['printValueOnly', 'hex'], '-o fields');
   const reading = new RangeReading(source, input, context);
   const asString = (bytes: Uint8Array) => `"${keyText(bytes).replaceAll('"', '\\"')}"`;
   const formatFields = (fields: object) =>

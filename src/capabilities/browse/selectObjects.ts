@@ -13,6 +13,7 @@ import { compareSortValues, compileRelaxedPath, type SortValue, toSortValue } fr
 import { describeRegistryKey } from '#core/kubernetes/registryPath';
 import { decodeContent } from '#core/kubernetes/unpackValue';
 import { quoted } from '#report/keyInput';
+import { wildcardInSelectorText } from '#report/wildcardTexts';
 import type { RunContext } from '../capability';
 import { readerAt, readShownContent } from '../keyContent';
 import type { Named } from '../search/shared/resolveName';
@@ -46,6 +47,9 @@ export async function* selectObjects(
   const isMatch = (object: JsonValue) =>
     matchesSelector(selector, objectAt(object, 'metadata', 'labels')) && hasFields?.(object) !== false;
 
+  if (fieldSelector?.includes('*')) {
+    context.warn?.(wildcardInSelectorText());
+  }
   const reader = await readerAt(source.reader, input.at, context);
   const candidates = named.objects ? readNamed(reader, named.objects, context) : readAll(reader, directories, context);
   if (!selector && !hasFields && !findSortValues) {

@@ -16,6 +16,7 @@ import type { ApplyContext, ChangeOutcome } from '../clusterChange';
 import { type ClusterChange, changeReport, noChange, questionOf, routine } from '../clusterChange';
 import { findLease, isLeaseId, requireLease } from '../knownLeases';
 import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../listed';
+import { refuseOptions } from '../refuseOptions';
 import type { ClusterSource } from '../source';
 import { writableCluster } from './shared/changedCluster';
 import { connectionLine, deletedList, kubernetesLine } from './shared/changeLines';
@@ -49,6 +50,7 @@ export const leasesCapability: Capability<'cluster', ShapeType<typeof listInput>
   run: async (source, { id, ...page }, { signal }) => {
     const { store } = source;
     const { name } = source.configuration;
+    refuseOptions(page, ['skip'], id && l10n.t('The ID of a lease'));
     store.requireEtcd();
     const ids =
       id === undefined

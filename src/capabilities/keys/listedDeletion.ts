@@ -5,10 +5,11 @@ import { presentItems } from '#core/base/collections';
 import { readRegularFile } from '#core/base/regularFile';
 import { stdinPath } from '#core/base/remotePath';
 import { toUtf8 } from '#core/base/textFile';
-import { bytesFromKeyText } from '#core/keyspace/keyText';
+import { bytesFromKeyText, keyText } from '#core/keyspace/keyText';
 import { planChanges } from '#core/writes/changePlan';
-import { namesOf } from '#report/keyInput';
+import { hasAsterisk, namesOf } from '#report/keyInput';
 import { numberText } from '#report/messageText';
+import { wildcardInKeyText } from '#report/wildcardTexts';
 import type { RunContext } from '../capability';
 import { type ClusterChange, noChange, refusedChange } from '../clusterChange';
 import type { ChangedCluster } from './shared/changedCluster';
@@ -57,7 +58,11 @@ export async function listedDeletion(
   }
   const missing = namesOf([...keys.values()]);
   if (plan.changes.length === 0) {
-    return noChange(l10n.t('Nothing was deleted: no listed key exists. Each line must be an exact key: {0}.', missing));
+    const pattern = [...keys.values()].find(hasAsterisk);
+    return noChange(
+      l10n.t('Nothing was deleted: no listed key exists. Each line must be an exact key: {0}.', missing),
+      pattern && wildcardInKeyText(keyText(pattern), 'delete'),
+    );
   }
   return plannedDeletion(
     cluster,

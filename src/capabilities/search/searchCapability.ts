@@ -14,6 +14,7 @@ import { type FieldQueryProblem, fieldQueryOrProblem, type ValueQuery } from '#c
 import { prefixFromInput } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
 import type { ReportSection, ReportView } from '#report/reportView';
+import { wildcardInValueText } from '#report/wildcardTexts';
 import { type Capability, field, inputOf, jsonFormat, type RunContext, readOptions, required } from '../capability';
 import { optionName } from '../commandText';
 import { atField, namedReader } from '../keyContent';
@@ -27,6 +28,7 @@ import {
   type Page,
   pageFields,
   pageText,
+  streamPage,
 } from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
 import type { Source } from '../source';
@@ -42,7 +44,7 @@ const input = inputOf({
     nameField(
       'query',
       l10n.t(
-        'In keys: words with * and ?, or objects as for kubectl, such as deploy/web -n shop. In values: a text. In fields: a condition, such as spec.replicas > 3 or spec.containers.image ~ nginx.',
+        'In keys: words with * and ?, a path such as /app/*/config, which matches whole keys with their case, or objects as for kubectl, such as deploy/web -n shop. In values: a text. In fields: a condition, such as spec.replicas > 3 or spec.containers.image ~ nginx.',
       ),
     ),
   ),
@@ -189,7 +191,9 @@ function queryOf({ text, in: place, regex, matchCase = false }: Input): ValueQue
 async function findHint(source: Source, input: Input, { signal }: RunContext): Promise<string | undefined> {
   // A prefix without current keys can have had some at an earlier revision.
   const options = { ...input, prefix: input.at === undefined ? input.prefix : undefined, signal };
-  return (await noMatchReason(source, (input.in ?? 'keys') === 'keys' ? input.text : '', options)).reason;
+  const { reason } = await noMatchReason(source, (input.in ?? 'keys') === 'keys' ? input.text : '', options);
+  const isPlainText = input.in === 'values' && !input.regex;
+  return reason ?? (isPlainText ? wildcardInValueText(input.text) : undefined);
 }
 
 export const searchCapability: Capability<'keyspace', Input, Search> = {
@@ -225,13 +229,14 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
       let unsearched = allSearched;
       let isEmpty = true;
       const reader = await namedReader(source.reader, input.at, context);
-      for await (const { key } of find(source, reader, input, context, each => {
+      const found = find(source, reader, input, context, each => {
         unsearched = each;
-      })) {
+      });
+      for await (const { key } of streamPage(found, input)) {
         isEmpty = false;
         yield `${keyText(key)}\n`;
       }
-      const hint = isEmpty && (await findHint(source, input, context));
+      const hint = isEmpty && !input.skip && (await findHint(source, input, context));
       if (hint) {
         context.warn?.(hint);
       }

@@ -1,6 +1,6 @@
 /** Recognizes objects whose keys cannot be derived from their names, as on kcp. */
 import { bytesFromText, textFromBytes } from '#core/base/bytes';
-import { EtcdscopeError, throwUnless } from '#core/base/errors';
+import { EtcdscopeError, throwIfUnanswered, throwUnless } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions } from '#core/base/keyValue';
 import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
@@ -8,10 +8,12 @@ import { keyText } from '#core/keyspace/keyText';
 import { listLevel } from '#core/keyspace/listLevel';
 import { searchKeys } from '#core/keyspace/searchKeys';
 import { decodeValue } from '#core/kubernetes/decodeValue';
+import { textAt } from '#core/kubernetes/json';
 import { fitsPath } from '#core/kubernetes/keyLayout';
 import { describeRegistryKey, usualDirectories } from '#core/kubernetes/registryPath';
 import { keyFromInput } from '#report/keyInput';
 import { nameText } from '#report/messageText';
+import { namespaceKeys } from '../knownRegistries';
 import { usedRegistries } from './resourceDirectories';
 
 /** Objects as kubectl names them. */
@@ -90,6 +92,50 @@ export async function hasUnknownLayout(
     fitsPath(decodeValue(key, value).object, textFromBytes(key.subarray(directory.length)) ?? ''),
   );
   return fits.length > 0 && !fits.includes(true);
+}
+
+/**
+ * Returns true if the keys do not show which objects are in a namespace, so that selecting by it would be a guess.
+ * What cannot be read, for lack of a permission or in a corrupted file, is no evidence of that.
+ * @throws EtcdscopeError if the cluster does not answer.
+ */
+export async function hidesNamespace(
+  reader: KeyspaceReader,
+  namespace: string,
+  { signal }: CallOptions,
+): Promise<boolean> {
+  try {
+    if ((await namespaceKeys(reader, namespace, '')).length > 0) {
+      return false;
+    }
+    for (const registry of await usedRegistries(reader, { signal })) {
+      if (await hasMostlyMisplacedObjects(reader, bytesFromText(`${registry}/`), { signal })) {
+        return true;
+      }
+    }
+  } catch (error) {
+    throwIfUnanswered(error);
+  }
+  return false;
+}
+
+/** The number of directories of an API server whose first objects are compared with their keys. */
+const sampledDirectories = 32;
+
+async function hasMostlyMisplacedObjects(reader: KeyspaceReader, prefix: Uint8Array, { signal }: CallOptions) {
+  const likelyDirectories = usualDirectories(prefix, reader.etcdPrefixes);
+  const { children } = await listLevel(reader, prefix, { limit: sampledDirectories, likelyDirectories, signal });
+  const requests = children.map(({ key }) => ({ ...prefixRange(key), limit: 1, allowsMissingValues: true }));
+  const samples = (await reader.ranges(requests, { signal })).flatMap(({ keyValues }) => keyValues);
+  const fits = samples.flatMap(({ key, value }) => {
+    const { object } = decodeValue(key, value);
+    if (!textAt(object, 'metadata', 'name')) {
+      return [];
+    }
+    const { namespace, name = '' } = describeRegistryKey(key, reader.etcdPrefixes) ?? {};
+    return fitsPath(object, namespace === undefined ? name : `${namespace}/${name}`);
+  });
+  return 2 * fits.filter(Boolean).length < fits.length;
 }
 
 /**

@@ -314,9 +314,13 @@ function linesOf(
   const first = lines.filter((line, index) => index < limit || line === stopped || risky.includes(line));
   // Without its rollback, a bad value would seem to be still in place.
   const latest = first.map(line => lines.reduce((last, each) => (replaces(each, last) ? each : last), line));
-  const shown = lines.filter(line => first.includes(line) || latest.includes(line));
+  const byPriority = new Set([stopped, ...first.flatMap((line, index) => [line, latest[index]])].filter(Boolean));
+  const kept = [...byPriority].slice(0, facts.options.limit);
+  const shown = lines.filter(line => kept.includes(line));
   // As an example of no trouble, an object would seem to be cleared although its other change is only beyond the limit.
-  const hidden = lines.slice(limit).filter(({ cause }) => cause.action === 'changed');
+  const hidden = lines.filter(
+    (line, index) => (index >= limit || !kept.includes(line)) && line.cause.action === 'changed',
+  );
   const examples = folded
     .slice(0, maxListed)
     .filter(({ cause }) => !hidden.some(each => equalBytes(each.cause.key, cause.key)));

@@ -21,6 +21,49 @@ export function keyPattern(query: string): (text: string) => boolean {
   };
 }
 
+/** Returns true if a pattern has a `*` or a `?` that is not escaped. */
+export function hasWildcard(pattern: string): boolean {
+  return /(?<!\\)[*?]/.test(pattern);
+}
+
+/**
+ * Returns true if a word is written as a path: `/jobs/a`, `jobs/old/` or `jobs/*.json`. A word such as `shop/web` is
+ * not, because it is also how people write a part of a key.
+ */
+export function isPathPattern(word: string): boolean {
+  return word.startsWith('/') || word.endsWith('/') || (word.includes('/') && hasWildcard(word));
+}
+
+/**
+ * Returns a function that tests whether a pattern matches a whole string, with its case. The wildcards are those of
+ * {@link keyPattern}. A pattern that ends with a slash also matches everything below that directory.
+ */
+export function wholePattern(pattern: string): (text: string) => boolean {
+  const [first = [], ...middle] = parse(pattern.endsWith('/') ? `${pattern}*` : pattern);
+  const last = middle.pop();
+  return text => {
+    let end = endOfMatch(text, first, 0);
+    if (!last) {
+      return end === text.length;
+    }
+    for (const run of middle) {
+      end = end === undefined ? undefined : endOfRun(text, run, end);
+    }
+    return end !== undefined && endsWithRun(text, last, end);
+  };
+}
+
+/** Returns true if a text ends with a match of a run that begins at or after `from`. */
+function endsWithRun(text: string, run: readonly Piece[], from: number): boolean {
+  // A character takes one or two UTF-16 code units.
+  for (let start = Math.max(from, text.length - 2 * run.length); start <= text.length - run.length; start++) {
+    if (endOfMatch(text, run, start) === text.length) {
+      return true;
+    }
+  }
+  return false;
+}
+
 /**
  * Returns the texts under which a search finds a key. Some programs separate a directory from a name by a zero byte,
  * where users type a slash.

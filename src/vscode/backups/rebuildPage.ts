@@ -8,11 +8,11 @@ import { parseRevision, parseTime } from '#capabilities/resolveRevision';
 import { runCapability } from '#capabilities/runCapability';
 import { isRecord } from '#core/base/collections';
 import { commands } from '#manifest/commands';
-import { prefixProblem } from '#report/keyInput';
 import { shortened } from '#report/messageText';
 import { withSurvivingFiles } from '#sources/files/openSurvivingFiles';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';
+import { validatePrefix } from '../shared/dialogs/validatePrefix';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { withWindowHost } from '../shared/runInWindow';
 import { choosePath } from './saveSnapshotCommand';
@@ -66,7 +66,7 @@ export function rebuildPage(services: SnapshotServices): ReportKind<Shown, Rebui
         prompt: l10n.t(
           'Include the keys with this prefix although they may have been deleted. Leaving this empty includes all of them.',
         ),
-        validateInput: prefixProblem,
+        validateInput: validatePrefix,
       });
       return prefix === undefined
         ? undefined
@@ -201,7 +201,7 @@ async function askSmaller(): Promise<Request['input'] | undefined> {
     title,
     value: '/registry/events/',
     prompt: l10n.t('Leave out the keys with this prefix'),
-    validateInput: prefixProblem,
+    validateInput: validatePrefix,
   });
   return prefix ? { without: [prefix], withoutHistory: true } : undefined;
 }

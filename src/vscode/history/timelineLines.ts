@@ -120,7 +120,7 @@ function createMatcher(text: string, etcdPrefixes: EtcdPrefixes): (key: Uint8Arr
   const query = keyQuery(text.trim(), etcdPrefixes);
   return (key, describe) => {
     const all = `${keyText(key.subarray(0, maxSearched))} ${describe()}`.toLowerCase();
-    return words.every(word => all.includes(word)) || (query.isForKubectl && query.matches(key));
+    return words.every(word => all.includes(word)) || ((query.isForKubectl || query.hasWildcard) && query.matches(key));
   };
 }
 

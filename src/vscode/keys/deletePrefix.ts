@@ -3,10 +3,11 @@ import { errorAbout } from '#capabilities/errorAbout';
 import { prefixDeletion } from '#capabilities/keys/shared/deletionChanges';
 import { throwUnless } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
-import { prefixFromInput, prefixProblem, quoted } from '#report/keyInput';
+import { prefixFromInput, quoted } from '#report/keyInput';
 import { shortened } from '#report/messageText';
 import { chooseWritableConnection } from '../shared/dialogs/chooseConnection';
 import { showInputBox, showWarningMessage } from '../shared/dialogs/dialogs';
+import { validatePrefix } from '../shared/dialogs/validatePrefix';
 import type { Services } from '../shared/services';
 import { isPrefixTarget, type PrefixTarget } from '../shared/targets/keyTarget';
 import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
@@ -37,7 +38,7 @@ async function askTarget(services: Services): Promise<PrefixTarget | undefined> 
     prompt: l10n.t(
       'The prefix of the keys to delete. They are counted and shown first. Leaving this empty selects EVERY key.',
     ),
-    validateInput: prefixProblem,
+    validateInput: validatePrefix,
   });
   return text === undefined ? undefined : { connectionId: connection.configuration.id, prefix: prefixFromInput(text) };
 }

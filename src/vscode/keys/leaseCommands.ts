@@ -9,9 +9,10 @@ import { isLeaseId, requireLease } from '#capabilities/knownLeases';
 import type { KeyValue } from '#core/base/keyValue';
 import type { Lease } from '#core/etcd/leases';
 import { readKey } from '#core/keyspace/readKey';
-import { keyFromInput, prefixProblem, quoted } from '#report/keyInput';
+import { keyFromInput, quoted } from '#report/keyInput';
 import { durationText } from '#report/messageText';
 import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
+import { validatePrefix } from '../shared/dialogs/validatePrefix';
 import type { Services } from '../shared/services';
 import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
 import { existingKey, keyToChange } from './givenKey';
@@ -84,7 +85,7 @@ export function attachToLease(services: Services, row: unknown): Promise<void> {
     const typed = await showInputBox({
       title: l10n.t('Attach {0} to a Lease', quoted(current.key)),
       prompt: l10n.t('Enter the ID of a lease, in hexadecimal or decimal digits, or a key that has the lease.'),
-      validateInput: prefixProblem,
+      validateInput: validatePrefix,
     });
     if (typed) {
       const existing = await findNamedLease(cluster, typed);

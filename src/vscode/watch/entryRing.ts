@@ -170,7 +170,10 @@ export function matchesFilter(
 ): (entry: ListEntry) => boolean {
   const wanted = text.toLowerCase();
   const query = keyQuery(text, etcdPrefixes);
-  const hasText = query.isForKubectl ? query.matches : (key: Uint8Array) => keyText(key).toLowerCase().includes(wanted);
+  const hasText =
+    query.isForKubectl || query.hasWildcard
+      ? query.matches
+      : (key: Uint8Array) => keyText(key).toLowerCase().includes(wanted);
   return entry => {
     if (entry.kind === 'mark') {
       return true;

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { type CapabilityName, capabilities, capabilityNames } from '#capabilities/index';
 import { runCommandLine } from '#test/support/commandLine';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 
@@ -71,6 +72,34 @@ describe('notations and layouts that only look familiar', function () {
       const { code, stderr } = await runAs('root', command);
       const [, suggested = ''] = /layout is unknown.*may be meant: (.*)\. To see/.exec(stderr) ?? [];
       assert.ok(code === 2 && suggested.split(', ').every(key => key in objects), `${command}: ${stderr}`);
+    }
+  });
+
+  it('every command refuses a namespace, and none says that it does not exist @slow', async () => {
+    const operands: Partial<Record<CapabilityName, string>> = {
+      get: 'cm',
+      search: 'db',
+      why: 'cm/db',
+      blame: 'cm/db',
+      put: 'cm/db {}',
+      delete: 'cm/db',
+      restore: 'cm/db',
+      diff: '--since 2',
+      list: 'cm',
+      watch: 'cm --seconds 1',
+      history: 'cm',
+      export: 'cm',
+      'access show': 'cm/db',
+    };
+    const commands = ['search db --in values', 'deleted cm'];
+    for (const name of capabilityNames) {
+      if ('namespace' in (await capabilities[name]()).input.fields) {
+        commands.push(`${name} ${operands[name] ?? ''}`.trim());
+      }
+    }
+    for (const command of commands) {
+      const { code, stderr } = await runAs('root', `${command} -n prod`);
+      assert.ok(code === 2 && /layout (of the keys )?is unknown/.test(stderr), `${command}: ${code} ${stderr}`);
     }
   });
 

@@ -68,8 +68,37 @@ describe('a search in the language of kubectl', () => {
     );
   });
 
-  it('takes the text literally for other keys', () => {
-    assert.equal(matchOf('-n shop', '/apps/my-new-shop'), 'text');
+  it('matches a path with whole keys and their case', () => {
+    const keys = ['/p/a/x', '/p/a/xy', '/old/p/a/x', '/P/a/x', 'p/a/x', '/p/a b/x', '/registry/pods/p/a'];
+    const expected = {
+      '/p/*/x': '/p/a/x,/p/a b/x',
+      '/p/a/x': '/p/a/x',
+      '/p/a/': '/p/a/x,/p/a/xy',
+      '/p/a': '',
+      '/p/a/ y': '/p/a/xy',
+      '/p/a b/*': '/p/a b/x',
+      '/p/a/x?': '/p/a/xy',
+      '/p/a/x*x': '',
+      'p/*': 'p/a/x',
+      'p/a/': 'p/a/x',
+      '*/p/a/x': '/p/a/x,/old/p/a/x',
+      'pods/p/*': '/registry/pods/p/a',
+      'pods p/*': '/registry/pods/p/a',
+      '/registry/* -n p': '/registry/pods/p/a',
+    };
+    for (const [text, selected] of Object.entries(expected)) {
+      const { matches } = keyQuery(text, registryPrefixes);
+      assert.equal(keys.filter(key => matches(bytesFromText(key))).join(), selected, text);
+    }
+  });
+
+  it('suggests keys for a path that is still being typed, but not for a pattern', () => {
+    assert.equal(matchOf('/p/a', '/p/ab'), 'text');
+    assert.equal(matchOf('/p/*', '/old/p/a'), undefined);
+  });
+
+  it('has no other keys in a namespace or of a kind', () => {
+    assert.equal(matchOf('-n shop', '/apps/my-new-shop'), undefined);
     assert.equal(matchOf('svc', '/services/web'), undefined);
   });
 
@@ -79,7 +108,7 @@ describe('a search in the language of kubectl', () => {
 
   it('still finds every key of a real cluster that contains the words', () => {
     const keys = storedKeys().map(({ key }) => key);
-    for (const text of ['', 'po', 'secrets/*opaque', 'shop web', '/registry/pods/', 'pods/shop', 'node']) {
+    for (const text of ['', 'po', 'secrets*opaque', 'shop web', '/registry/pods/', 'pods/shop', 'node']) {
       const expected = keys.filter(key => keyPattern(text)(keyText(key)));
       assert.ok(expected.length > 0, text);
       assert.deepEqual(expected.filter(keyQuery(text, registryPrefixes).matches), expected, text);

@@ -106,6 +106,7 @@ const loadedOnFirstUse = {
   ],
   'the start of a command': [
     'src/capabilities/search/shared/resolveName',
+    'src/capabilities/search/unknownLayout',
     'src/cli/program',
     'src/report/errors/plainSentence',
   ],

@@ -3,6 +3,7 @@ import type { ShapeType } from '#core/base/shape';
 import { isRebuildCertain } from '#core/snapshot/rebuildAccount';
 import { rebuildSnapshot } from '#core/snapshot/rebuildSnapshot';
 import { keyFromInput, prefixFromInput } from '#report/keyInput';
+import { wildcardInTextNote } from '#report/wildcardTexts';
 import { argument, type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { parseRevision, parseTime, type ResolvedRevision, resolveRevision } from '../../resolveRevision';
 import type { SurvivingFiles } from '../../source';
@@ -31,7 +32,10 @@ export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof in
   needs: 'survivingFiles',
   effect: 'writesFile',
   input,
-  run: async (all, given, { signal, progress }) => {
+  run: async (all, given, { signal, progress, warn }) => {
+    for (const prefix of [...(given.without ?? []), ...(given.include ?? [])].filter(each => each.includes('*'))) {
+      warn?.(wildcardInTextNote(prefix));
+    }
     const survivingFiles = await narrowToMoment(all, given.at);
     const moment = given.at === undefined ? undefined : await resolveMoment(survivingFiles, given.at, signal);
     const faults = await listFaults(survivingFiles.sources, signal);

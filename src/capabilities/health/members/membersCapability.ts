@@ -14,6 +14,7 @@ import { goodIfSeen } from '#report/verdict';
 import type { Capability } from '../../capability';
 import { field, inputOf, inTerminal, type RunContext } from '../../capability';
 import { inOrderOfNames, memberIdText } from '../../memberFacts';
+import { refuseOptions } from '../../refuseOptions';
 import type { ClusterSource } from '../../source';
 import { thresholdsField } from '../checks/healthCapability';
 import { type ClusterView, clusterView } from './dashboardView';
@@ -35,7 +36,9 @@ const input = inputOf({
 type Input = ShapeType<typeof input>;
 
 function asEtcdctl(format: 'text' | 'json') {
-  return async function* ({ store }: ClusterSource, { view = 'member-list' }: Input, context: RunContext) {
+  return async function* ({ store }: ClusterSource, input: Input, context: RunContext) {
+    refuseOptions(input, ['thresholds'], l10n.t('The output of etcdctl'));
+    const { view = 'member-list' } = input;
     const facts = await collectMembers(store, { signal: context.signal, isLinearizableEnough: true });
     const shown = createEtcdctlView(view, facts);
     yield formatEtcdctlView(shown, format);

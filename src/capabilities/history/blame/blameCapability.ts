@@ -14,6 +14,7 @@ import { compressedObjectText } from '#report/compressedTexts';
 import { keyFromInput } from '#report/keyInput';
 import { numberText, shortened } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
+import { wildcardInTextNote } from '#report/wildcardTexts';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { collectPage, firstOfPage, headlineWithPage, type Listed, pageFields, pageText } from '../../listed';
 import { namespaceFields, objectField } from '../../nameFields';
@@ -96,13 +97,15 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
     const isUnused = file && !found.states.some(state => state.source === file);
     const onlyInFile = l10n.t('For a key that only the file has, use {0} instead of {1}.', '--snapshot', '--from');
     const fileNotes = isUnused ? [newest ? await unusedFileText(source, file) : onlyInFile] : [];
+    const fields = await blamedFields(content === 'fields' ? found.states : [], input, signal);
+    const fieldAdvice = fields.total === 0 && input.field?.includes('*') ? [wildcardInTextNote(input.field)] : [];
     return {
       source: sourceFacts(source, await currentRevision(source.reader, { signal })),
       key,
       content,
-      fields: await blamedFields(content === 'fields' ? found.states : [], input, signal),
+      fields,
       isChosen: input.field !== undefined,
-      notes: [...(content === 'fields' ? historyNotes(found) : []), ...fileNotes],
+      notes: [...(content === 'fields' ? historyNotes(found) : []), ...fileNotes, ...fieldAdvice],
     };
   },
   report: blameReport,

@@ -12,11 +12,13 @@ import { currentRevision } from '#core/keyspace/readKey';
 import { hasWriteHistory } from '#core/keyspace/writeHistory';
 import { sshHosts } from '#report/connectionConfiguration';
 import { prefixFromInput } from '#report/keyInput';
+import { wildcardInTextNote } from '#report/wildcardTexts';
 import { filesOf } from '../../backups/shared/earlierMoment';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
 import { isNamed } from '../../keyContent';
 import { findKeyEnds } from '../../keyEnds';
 import { knownRegistries, lacksNamespace } from '../../knownRegistries';
+import { limitField } from '../../listed';
 import { describeLogCopy } from '../../logCopy';
 import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
 import { countFromFileEnd, parseRevision, parseTime, resolveRevision } from '../../resolveRevision';
@@ -37,7 +39,7 @@ const input = inputOf({
   resource: field.text(l10n.t('Only lines with writes of this resource, such as deployments.')),
   writer: field.text(l10n.t('Only changes whose field manager or user contains this text, such as kubectl.')),
   all: field.flag(l10n.t('Also lists the changes that left no recorded trouble.')),
-  limit: field.count(l10n.t('The number of lines. Related ones can be added. Default: up to about 10.')),
+  limit: limitField(l10n.t('The maximum number of lines, of which at most 200 are listed. Default: about 10.')),
 });
 
 export type TimelineInput = ShapeType<typeof input>;
@@ -133,6 +135,9 @@ export async function readTimeline(
   const { namespace, resource, writer } = asked;
   // A silent controller manager is listed under every filter.
   const isEmpty = timeline.problems.length === 0 && timeline.lines.every(({ cause }) => isStoppedController(cause));
+  if (isEmpty && writer?.includes('*')) {
+    context.warn?.(wildcardInTextNote(writer));
+  }
   const [ssh] = sshHosts(source.configuration);
   const startsLate = since === undefined && !earlier && timeline.since > 1n;
   const lacksHistory =

@@ -19,6 +19,7 @@ import { objectText } from '#report/whatChangedTexts';
 import { type Capability, field, inputOf, type RunContext } from '../../capability';
 import { readPlaintext } from '../../keyContent';
 import { knownRegistries } from '../../knownRegistries';
+import { limitField } from '../../listed';
 import { namespaceFields, objectField } from '../../nameFields';
 import { currentStore, type Source } from '../../source';
 import { timelineReport } from './timelineTab';
@@ -34,7 +35,7 @@ const input = inputOf({
   since: field.text(since?.description ?? ''),
   until: field.text(until?.description ?? ''),
   all: field.flag(all?.description ?? ''),
-  limit: field.count(limit?.description ?? ''),
+  limit: limitField(limit?.description),
   effects: field.flag(
     l10n.t('Reads all namespaces, to find out whether changes of a healthy object have affected others.'),
   ),

@@ -27,7 +27,12 @@ import {
 } from './selectDeleted';
 
 const input = inputOf({
-  text: nameField('query', l10n.t('Words that the keys contain, with * and ?, or objects as for kubectl: cm -n shop.')),
+  text: nameField(
+    'query',
+    l10n.t(
+      'Words that the keys contain, with * and ?, a path for whole keys, such as /app/*, or objects as for kubectl: cm -n shop.',
+    ),
+  ),
   ...namespaceFields(),
   prefix: prefixOption(),
   from: field.source(l10n.t('A snapshot or a write-ahead log of the same cluster, for earlier deletions.')),

@@ -68,7 +68,7 @@ export async function selectDeleted(
   const { findSource, signal } = options;
   const source = findSource(search.sources[0].connectionId);
   const explain = async ({ prefix, filter }: DeletedSelection) =>
-    source && noMatchReason(source, filter?.text ?? '', { prefix: keyText(prefix), signal });
+    source && noMatchReason(source, filter?.text ?? '', { prefix: keyText(prefix), use: 'restore', signal });
   let selection = given;
   let matching = findMatchingRows(search, selection);
   let noMatch = matching.length === 0 ? await explain(selection) : undefined;

@@ -1,12 +1,19 @@
 /**
- * What every search of keys understands: parts of a key (`keyPattern`), and the language of kubectl
- * (`parseObjectQuery`).
+ * What every search of keys understands: parts of a key (`keyPattern`), paths (`wholePattern`), and the language of
+ * kubectl (`parseObjectQuery`).
  */
 
 import { bytesFromText, concatBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { type CachedClues, clueOf } from '#core/keyspace/cachedPage';
-import { keyPattern, literalPartsOfPattern, spellingsOf } from '#core/keyspace/keyPattern';
+import {
+  hasWildcard,
+  isPathPattern,
+  keyPattern,
+  literalPartsOfPattern,
+  spellingsOf,
+  wholePattern,
+} from '#core/keyspace/keyPattern';
 import { keyText } from '#core/keyspace/keyText';
 import { type ObjectQuery, parseObjectQuery } from '#core/kubernetes/objectQuery';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
@@ -25,9 +32,10 @@ export interface QueryScope {
 export interface KeyQuery {
   /** True if the text names a kind that is built into Kubernetes, or has an option of kubectl. */
   readonly isForKubectl: boolean;
-  /** Returns undefined if the key does not match. */
+  readonly hasWildcard: boolean;
+  /** For suggestions while the user types. Returns undefined if the key does not match. */
   matchOf(key: Uint8Array): KeyMatch | undefined;
-  /** As {@link matchOf}. If the text names one object, as `cm/web` does, `web-2` does not match. */
+  /** For a selection. Unlike in {@link matchOf}, `cm/web` does not match `web-2`, nor `/app/a` the key `/app/ab`. */
   matches(key: Uint8Array): boolean;
   /**
    * Returns substrings that every matching key of a directory contains. They rule out most keys a hundred times faster
@@ -48,9 +56,10 @@ export function scopedText(typed: string, { namespace, allNamespaces }: QuerySco
 export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: QueryScope = {}): KeyQuery {
   const text = scopedText(typed, scope);
   const parsed = parseObjectQuery(text);
-  const { words, namespace, hasSyntax, readings } = parsed;
+  const { words, typedWords, namespace, hasSyntax, readings } = parsed;
   const hasKind = readings.some(({ isBuiltIn }) => isBuiltIn);
-  const hasText = keyPattern(text);
+  // An option that a command line has given is no part of a key.
+  const hasText = keyPattern(typed);
   const hasWords = keyPattern(words.join(' '));
   const kinds = readings.map(reading => ({ ...reading, hasOthers: keyPattern(reading.otherWords.join(' ')) }));
 
@@ -68,25 +77,73 @@ export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: Query
     const isInside = namespace === undefined || (object.what === 'namespace' ? name : object.namespace) === namespace;
     return isInside && !(hasSyntax && hasKind) && hasWords(keyText(key)) ? 'text' : undefined;
   };
-  const matchOf = (key: Uint8Array) => {
+  const matchOfParts = (key: Uint8Array) => {
     const object = describeRegistryKey(key, etcdPrefixes);
     if (object?.name !== undefined) {
       return matchOfObject(key, object, object.name);
     }
-    return spellingsOf(key).some(hasText) ? 'text' : undefined;
+    return namespace === undefined && spellingsOf(key).some(hasText) ? 'text' : undefined;
+  };
+  const fitsPaths = createPathTest(parsed, etcdPrefixes);
+  const hasWildcards = typedWords.some(hasWildcard);
+  const matchOf = (key: Uint8Array) => {
+    const match = matchOfParts(key);
+    // Without a wildcard, a path can be the beginning of what the user is typing.
+    return match && hasWildcards && !fitsPaths(key) ? undefined : match;
   };
   const isPrinted = readings[0]?.isBuiltIn && /^[A-Z][\w.]+ [\w-]+\/[\w.:-]+$/.test(parsed.typedWords.join(' '));
   const isPath = /^[a-z][a-z\d.,-]*\/[\w.:-]+$/.test(words.join(' '));
   const matches = (key: Uint8Array) => {
-    const match = matchOf(key);
+    const match = matchOfParts(key);
+    if (match === undefined || !fitsPaths(key)) {
+      return false;
+    }
     // `pods/shop` is also a part of the keys of a namespace, but `ns/shop` is not meant as the end of
     // `controllerrevisions/shop`.
     const isOfObject =
       isPath && (match === 'kind' || (match === 'text' && hasKind && describeRegistryKey(key, etcdPrefixes)));
     const isOtherName = isOfObject && (hasSyntax || !keyText(key).toLowerCase().includes(`/${words[0]}`));
-    return isPrinted ? match === 'name' : match !== undefined && !isOtherName;
+    return isPrinted ? match === 'name' : !isOtherName;
   };
-  return { isForKubectl: hasKind || hasSyntax, matchOf, matches, cluesIn: cluesOf(parsed, etcdPrefixes) };
+  return {
+    isForKubectl: hasKind || hasSyntax,
+    hasWildcard: hasWildcards,
+    matchOf,
+    matches,
+    cluesIn: cluesOf(parsed, etcdPrefixes),
+  };
+}
+
+/**
+ * Returns a test that requires each path among the words to match the whole key, with its case, because the keys can go
+ * into a deletion. For an object, a path can also be as kubectl writes it: `deploy/web*`, or `pods shop/*`.
+ */
+function createPathTest(
+  { typedWords, readings }: ObjectQuery,
+  etcdPrefixes: EtcdPrefixes,
+): (key: Uint8Array) => boolean {
+  const paths = typedWords.flatMap((word, index) => {
+    if (!isPathPattern(word)) {
+      return [];
+    }
+    const afterKind = wholePattern(word.slice(word.indexOf('/') + 1));
+    return [{ isWhole: wholePattern(word), afterKind, reading: readings[index] }];
+  });
+  if (paths.length === 0) {
+    return () => true;
+  }
+  // A key can contain spaces.
+  const isWholeText = wholePattern(typedWords.join(' '));
+  return key => {
+    const spellings = spellingsOf(key);
+    const object = describeRegistryKey(key, etcdPrefixes);
+    const names = presentItems([object?.name, object?.namespace && `${object.namespace}/${object.name}`]);
+    const fitsPath = ({ isWhole, afterKind, reading }: (typeof paths)[number]) =>
+      spellings.some(isWhole) ||
+      (object !== undefined &&
+        readings.some(each => each.isKindOf(object) && names.some(each === reading ? afterKind : isWhole)));
+    return spellings.some(isWholeText) || paths.every(fitsPath);
+  };
 }
 
 /** The maximum number of clues. They are only an optimization, so further ones can be dropped. */

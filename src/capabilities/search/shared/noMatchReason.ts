@@ -1,12 +1,19 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '#core/base/collections';
 import type { CallOptions } from '#core/base/keyValue';
 import { countKeys } from '#core/keyspace/countKeys';
+import { isPathPattern } from '#core/keyspace/keyPattern';
+import { keyText } from '#core/keyspace/keyText';
+import { searchKeys } from '#core/keyspace/searchKeys';
 import { parseObjectQuery } from '#core/kubernetes/objectQuery';
-import { noKeysText, prefixFromInput } from '#report/keyInput';
+import { unknownLayoutText } from '#report/errors/texts/inputTexts';
+import { noKeysText, prefixFromInput, quoted } from '#report/keyInput';
 import { nameText } from '#report/messageText';
+import { type PatternUse, wildcardInKeyText } from '#report/wildcardTexts';
 import { lacksNamespace } from '../../knownRegistries';
 import type { Source } from '../../source';
-import { type QueryScope, scopedText } from './keyQuery';
+import { hidesNamespace } from '../unknownLayout';
+import { keyQuery, type QueryScope, scopedText } from './keyQuery';
 import { meaningOfQuery } from './resolveName';
 
 /**
@@ -16,7 +23,7 @@ import { meaningOfQuery } from './resolveName';
 export async function noMatchReason(
   source: Source,
   typed: string,
-  options: CallOptions & QueryScope & { readonly prefix?: string | undefined },
+  options: CallOptions & QueryScope & { readonly prefix?: string | undefined; readonly use?: PatternUse },
 ): Promise<{ readonly reason?: string | undefined; readonly full?: string | undefined }> {
   const text = scopedText(typed, options);
   const { typedWords, namespace, readings } = parseObjectQuery(text);
@@ -25,9 +32,12 @@ export async function noMatchReason(
   }
   const prefix = prefixFromInput(options.prefix ?? '');
   if (prefix.length > 0 && (await countKeys(source.reader, prefix, { signal: options.signal })) === 0) {
-    return { reason: noKeysText(prefix) };
+    return { reason: presentItems([noKeysText(prefix), wildcardInKeyText(keyText(prefix), options.use)]).join(' ') };
   }
   const { full, meant = full } = await meaningOfQuery(source, text, { signal: options.signal });
+  if (namespace !== undefined && (await hidesNamespace(source.reader, namespace, options))) {
+    return { reason: unknownLayoutText() };
+  }
   // A deleted namespace still has objects on the page Deleted, so `full` is worth a search.
   if (namespace !== undefined && (await lacksNamespace(source, namespace))) {
     const reason = source.file
@@ -39,5 +49,31 @@ export async function noMatchReason(
       : l10n.t('The namespace {0} does not exist. Check its spelling.', nameText(namespace));
     return { reason, full };
   }
-  return { reason: meant && l10n.t('Did you mean {0}?', nameText(meant)), full };
+  if (meant) {
+    return { reason: l10n.t('Did you mean {0}?', nameText(meant)), full };
+  }
+  return { reason: await explainPath(source, typedWords, options), full };
+}
+
+/** Returns a sentence if a path matches no whole key, but is a part of one. */
+async function explainPath({ reader }: Source, words: readonly string[], { signal }: CallOptions) {
+  if (!words.some(isPathPattern)) {
+    return undefined;
+  }
+  const { matches } = keyQuery(words.join(' '), reader.etcdPrefixes);
+  let similar: Uint8Array | undefined;
+  for await (const { key } of searchKeys(reader, words.join(' '), { signal })) {
+    if (matches(key)) {
+      // The caller has searched other keys, such as the deleted ones.
+      return undefined;
+    }
+    similar ??= key;
+  }
+  return (
+    similar &&
+    l10n.t(
+      'A path matches whole keys, with their case, so it does not match {0}. Write * where a key can have more characters.',
+      quoted(similar),
+    )
+  );
 }

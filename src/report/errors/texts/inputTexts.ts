@@ -171,6 +171,8 @@ export function inputTexts(): ErrorTexts<'input'> {
               ending(found, keys => l10n.t('These keys may be meant: {0}.', keys)),
               l10n.t('To see all keys, list {0} with --recursive.', fact('prefix') ?? ''),
             );
+          case 'namespaceLayout':
+            return unknownLayoutText();
           case 'clusterScope':
             return l10n.t(
               "Nothing was changed: '{0}' has a namespace, but objects of this type belong to the whole cluster.",
@@ -191,10 +193,6 @@ export function inputTexts(): ErrorTexts<'input'> {
             return l10n.t(
               "The options of a table, such as -o wide, --show-labels and --watch, require a type or an object, such as pods. For the key '{0}', use get without them, or watch.",
               name,
-            );
-          case 'page':
-            return l10n.t(
-              'The options --limit and --skip require a table, without --watch. Remove them, or use -o wide.',
             );
           case 'scope':
             return l10n.t('Give either the name of one namespace, or -A for all.');
@@ -232,4 +230,10 @@ export function inputTexts(): ErrorTexts<'input'> {
       },
     },
   };
+}
+
+export function unknownLayoutText(): string {
+  return l10n.t(
+    'A namespace cannot be selected here, because the layout of the keys is unknown: they do not fit the names in their values, as on kcp. Give a key or a prefix instead.',
+  );
 }

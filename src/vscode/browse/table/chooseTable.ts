@@ -14,6 +14,7 @@ import { listShortNames } from '#core/kubernetes/objectQuery';
 import { prefixFromInput, prefixProblem } from '#report/keyInput';
 import { nameText, numberText, shortened } from '#report/messageText';
 import { createQuickPick, showInputBox, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
+import { validatePrefix } from '../../shared/dialogs/validatePrefix';
 import { appearanceOfResource } from '../../shared/targets/keyAppearance';
 import { readOutline } from '../byNamespace/registryOutline';
 import { findObjectsPlace, kindsText, type ObjectsPlace } from './tablePlace';
@@ -61,7 +62,7 @@ export async function chooseKind(
     title,
     prompt: l10n.t('The prefix of the keys to list. Leave it empty for all keys.'),
     value: current && !findObjectsPlace(current, source.etcdPrefixes) ? keyText(current) : '',
-    validateInput: prefixProblem,
+    validateInput: validatePrefix,
   });
   return text === undefined ? undefined : prefixFromInput(text);
 }

@@ -12,6 +12,7 @@ import type { Connection, Connections } from '../../shared/connections/connectio
 import { askRevision } from '../../shared/dialogs/askRevision';
 import { pickConnection } from '../../shared/dialogs/chooseConnection';
 import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
+import { validatePrefix } from '../../shared/dialogs/validatePrefix';
 import type { Services } from '../../shared/services';
 import { delimiterOf } from '../../shared/settings';
 import { isConnectionTarget, isPrefixTarget, type PrefixTarget } from '../../shared/targets/keyTarget';
@@ -203,7 +204,7 @@ async function enterPrefix({ title, prompt, prefix, problemOf }: PrefixQuestion)
     prompt,
     value,
     valueSelection: [value.length, value.length],
-    validateInput: typed => prefixProblem(typed) ?? problemOf?.(prefixFromInput(typed)),
+    validateInput: typed => prefixProblem(typed) ?? problemOf?.(prefixFromInput(typed)) ?? validatePrefix(typed),
   });
   return text === undefined ? undefined : prefixFromInput(text);
 }

@@ -16,6 +16,7 @@ import { contextKeys, views } from '#manifest/ids';
 import { errorSentence } from '#report/errors/errorSentences';
 import { shortenedKey } from '#report/keyInput';
 import { keysText, numberText, shortened } from '#report/messageText';
+import { wildcardInValueText } from '#report/wildcardTexts';
 import { setContext } from '../../shared/commandRegistry';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { titleOfDocument } from '../../shared/targets/documentTitle';
@@ -167,10 +168,13 @@ function hintFor(query: ValueQuery, connections: Connections): string | undefine
   if (query.kind === 'field') {
     return fieldHint();
   }
-  const reason = query.kind === 'text' && fieldQueryOrProblem(query.text);
+  if (query.kind !== 'text') {
+    return undefined;
+  }
+  const reason = fieldQueryOrProblem(query.text);
   return typeof reason === 'string' && reason !== 'form'
     ? `${l10n.t('This was searched as text, not as a field.')} ${errorSentence(new EtcdscopeError('input.badCondition', { reason }), connections)}`
-    : undefined;
+    : wildcardInValueText(query.text);
 }
 
 /** A key with more matching lines starts collapsed. */

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { explainWildcard } from '#capabilities/literalWildcard';
 import { keyQuery } from '#capabilities/search/shared/keyQuery';
 import { noMatchReason } from '#capabilities/search/shared/noMatchReason';
 import { maxRankedKeys, RankedKeys } from '#capabilities/search/shared/rankedKeys';
@@ -69,6 +70,10 @@ export async function pickKey(
   }
   const { use } = question;
   const source = await shownSource(services.connections, connectionId);
+  const advice = await explainWildcard(source.reader, chosen);
+  if (advice) {
+    void showInformationMessage(advice);
+  }
   const { key, kind, isNamespaceGuessed } = await resolveName(source, chosen, { use: use === 'watch' ? use : 'read' });
   if (isNamespaceGuessed && use === 'watch') {
     void showInformationMessage(l10n.t("'{0}' is taken as {1}.", shortened(chosen), quoted(key)));
