@@ -66,6 +66,8 @@ describe('scheduled backups of a real etcd @oldEtcd', function () {
     const file = join(folder, 'etcd-backup');
     const text = script.text
       .replace(/^folder=.*$/m, () => `folder=${shellWord(backups)}`)
+      .replace(/^tokens=.*$/m, () => `tokens=${shellWord(`${backups}-tokens`)}`)
+      .replace(/^(copy_\w+)\(\) \{$/gm, (line, name) => `${line}\n  echo ${name} "$1"`)
       .replace('/var/lib/rancher/k3s/server', join(folder, 'server'))
       .replace(/^\. .*$/m, `. ${folder}/etcd-backup.env`);
     await writeFile(file, text);
@@ -131,29 +133,30 @@ describe('scheduled backups of a real etcd @oldEtcd', function () {
     await assertValid(second);
   });
 
-  it('have the token of k3s beside them, which goes with them', async () => {
+  it('keep the token of k3s apart from the snapshots, for as long as its snapshot', async () => {
     const server = join(folder, 'server');
     await mkdir(server, { recursive: true });
     await writeFile(join(server, 'token'), 'K10::server:a', { mode: 0o644 });
-    await runScript();
-    const saved = (await listed()).find(name => name.endsWith('.token')) ?? '';
-    assert.match(saved, /^etcd-.*Z\.db\.token$/);
-    assert.equal(await readFile(join(backups, saved), 'utf8'), 'K10::server:a');
-    assert.equal((await stat(join(backups, saved))).mode & 0o777, 0o600);
-    const old = 'etcd-20220101T023000Z.db';
-    await rename(join(backups, saved), join(backups, `${old}.token`));
-    await rename(join(backups, saved.replace('.token', '')), join(backups, old));
-    await Promise.all(
-      ['etcd-20980101T023000Z.db', 'etcd-20990101T023000Z.db'].map(name =>
-        writeFile(join(backups, name), Buffer.alloc(10_000_000)),
-      ),
-    );
-    await rm(server, { recursive: true });
-    await runScript();
+    // As a script of an earlier version has left them. The first snapshot is deleted, and the second is kept.
+    const [deleted, kept] = earlier.map(name => `${name}.token`) as [string, string];
+    await writeFile(join(backups, deleted), 'first');
+    await writeFile(join(backups, kept), 'second');
+    const output = await runScript().finally(() => rm(server, { recursive: true }));
+
     assert.deepEqual(
-      (await listed()).filter(name => name.startsWith(old)),
+      (await listed()).filter(name => name.includes('token')),
       [],
-      'deleted together',
+    );
+    const tokens = `${backups}-tokens`;
+    const [, snapshot] = await listed();
+    assert.deepEqual((await readdir(tokens)).sort(), [kept, `${snapshot}.token`]);
+    assert.equal(await readFile(join(tokens, kept), 'utf8'), 'second');
+    assert.equal(await readFile(join(tokens, `${snapshot}.token`), 'utf8'), 'K10::server:a');
+    assert.equal((await stat(tokens)).mode & 0o777, 0o700);
+    assert.equal((await stat(join(tokens, kept))).mode & 0o777, 0o600);
+    assert.deepEqual(
+      output.split('\n').filter(line => line.startsWith('copy_')),
+      [`copy_off_machine ${backups}/${snapshot}`, `copy_token_off_machine ${tokens}/${snapshot}.token`],
     );
   });
 

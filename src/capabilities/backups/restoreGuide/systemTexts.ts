@@ -3,6 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import type { System } from '#core/nodes/nodeSetup';
 import type { RestorePhase } from '#core/nodes/planRestore';
+import { tokensFolder } from '../schedule/backupScript';
 
 export interface PhaseText {
   readonly title: string;
@@ -24,7 +25,10 @@ export function describeSystem(system: System): SystemText {
 }
 
 const tokenText = () =>
-  l10n.t('The token that the cluster had then, from server/token. It decrypts the certificates in the snapshot.');
+  `${l10n.t('The token that the cluster had then, from server/token. It decrypts the certificates in the snapshot.')} ${l10n.t(
+    'A scheduled backup has it in the file SNAPSHOT.token, in {0} or beside the snapshot.',
+    tokensFolder,
+  )}`;
 
 const systemTexts: Readonly<Record<System, () => SystemText>> = {
   kubeadm: () => ({

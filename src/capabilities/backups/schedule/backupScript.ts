@@ -30,6 +30,7 @@ export interface BackupPlan {
 
 export const backupFolder = '/var/backups/etcd';
 export const keysFolder = '/var/backups/kubernetes-pki';
+export const tokensFolder = '/var/backups/cluster-tokens';
 export const scriptPath = '/usr/local/sbin/etcd-backup';
 const passwordFile = '/etc/etcd-backup.env';
 
@@ -83,6 +84,8 @@ export function backupScript({ connection, schedule, savesPki }: BackupPlan, ins
     '',
     ...copyFunction(),
     '',
+    ...tokenCopyFunction(),
+    '',
     ...failFunction,
     '',
     ...comment(l10n.t('Shows the output of a command only if it fails, so that cron sends mail only then.')),
@@ -118,7 +121,8 @@ export function backupScript({ connection, schedule, savesPki }: BackupPlan, ins
     `run etcdctl --command-timeout=15m snapshot save ${incompleteFile}`,
     `run "$checker" snapshot status ${incompleteFile}`,
     '',
-    ...keepSnapshot(copyToken()),
+    ...keepSnapshot(true),
+    ...copyToken(),
     ...pkiLines,
   );
 }
@@ -197,9 +201,9 @@ export const failFunction: readonly string[] = ['fail() {', '  echo "etcd backup
 /**
  * Returns the end of a script, in the folder of the backups: compares the digest of the new snapshot, gives it its
  * final name, deletes old ones and copies it. Runs in BusyBox as well.
- * @param before What to do before old snapshots are deleted. The name of the new one is in `$snapshot`.
+ * @param savesToken True to save the token of k3s or RKE2 for as long as its snapshot.
  */
-export function keepSnapshot(before: readonly string[] = []): readonly string[] {
+export function keepSnapshot(savesToken = false): readonly string[] {
   return [
     // Verified with etcd 3.4 and 3.5: the status of a file with a changed value is reported without an error.
     ...comment(
@@ -212,7 +216,7 @@ export function keepSnapshot(before: readonly string[] = []): readonly string[] 
     'snapshot=etcd-$(date -u +%Y%m%dT%H%M%SZ).db',
     `mv ${incompleteFile} "$snapshot"`,
     '',
-    ...before,
+    ...(savesToken ? saveToken() : []),
     ...comment(l10n.t('Deletes the oldest snapshots, but never the new one, even if the clock was set back.')),
     ...comment(
       l10n.t(
@@ -223,7 +227,7 @@ export function keepSnapshot(before: readonly string[] = []): readonly string[] 
     // Snapshots often have the same size. `ls -S` would begin with the oldest of them.
     'largest=$(ls -ln "$@" | sort -s -n -k 5,5 | tail -n 1 | sed "s/.* //")',
     'while [ "$#" -gt "$keep" ]; do',
-    '  [ "$1" = "$snapshot" ] || [ "$1" = "$largest" ] || rm -f "$1" "$1.token"',
+    `  [ "$1" = "$snapshot" ] || [ "$1" = "$largest" ] || rm -f "$1"${savesToken ? ' "$tokens/$1.token"' : ''}`,
     '  shift',
     'done',
     '',
@@ -256,24 +260,50 @@ export function savePki(): readonly string[] {
   ];
 }
 
-/**
- * Copies the token of k3s and RKE2, which a restore on a new machine requires. It can change, so each snapshot has its
- * own copy.
- */
-function copyToken(): readonly string[] {
+/** Defines the folder for the token of k3s and RKE2, and the function that copies it, for the user to fill in. */
+function tokenCopyFunction(): readonly string[] {
   return [
     ...comment(
       l10n.t(
-        'k3s and RKE2 cannot restore a snapshot on a new machine without the token of the cluster. It is saved beside the snapshot, for root only. Whoever has both can read the keys of the cluster.',
+        'FILL IN on k3s and RKE2: a restore on a new machine requires the token of the cluster. Whoever has the token and a snapshot can read the keys of the cluster, so copy the file "$1" to a place that readers of the snapshots cannot access.',
       ),
     ),
+    `tokens=${tokensFolder}`,
+    'copy_token_off_machine() {',
+    '  echo "etcd backup: $1 exists only on this machine. Fill in copy_token_off_machine." >&2',
+    '}',
+  ];
+}
+
+/** Saves the token of k3s and RKE2. It can change, so each snapshot has its own copy. */
+function saveToken(): readonly string[] {
+  return [
+    ...comment(l10n.t('Saves the token of k3s or RKE2, and moves all tokens out of the folder of the snapshots.')),
+    '[ ! "$tokens" -ef . ] || fail "the tokens must be in a different folder than the snapshots"',
+    'keep_token() {',
+    '  mkdir -p "$tokens"',
+    '  chmod 700 "$tokens"',
+    '  cat "$1" >"$tokens/$2"',
+    '}',
     `for token in ${findServerFolder('k3s')}/token ${findServerFolder('rke2')}/token; do`,
-    '  [ ! -s "$token" ] || {',
-    '    cat "$token" >"$snapshot.token"',
-    '    copy_off_machine "$PWD/$snapshot.token" || fail "the token of the cluster could not be copied off this machine"',
-    '  }',
+    '  [ ! -s "$token" ] || keep_token "$token" "$snapshot.token"',
+    'done',
+    'for token in etcd-20*Z.db.token; do',
+    '  [ -f "$token" ] || continue',
+    '  keep_token "$token" "$token"',
+    '  rm "$token"',
     'done',
     '',
+  ];
+}
+
+/** Copies the token last, so that a failure does not keep the snapshot on the machine. */
+function copyToken(): readonly string[] {
+  return [
+    '',
+    'if [ -e "$tokens/$snapshot.token" ]; then',
+    '  copy_token_off_machine "$tokens/$snapshot.token" || fail "$snapshot was saved, but its token could not be copied off this machine"',
+    'fi',
   ];
 }
 
