@@ -6,7 +6,7 @@ import { usualDataDirectory } from '#core/nodes/nodePaths';
 import { type System, systems } from '#core/nodes/nodeSetup';
 import { isCluster } from '#report/connectionConfiguration';
 import { shortened } from '#report/messageText';
-import { connectedSource } from '../shared/connections/connectedSource';
+import { connectedSource, isSample } from '../shared/connections/connectedSource';
 import type { Connection } from '../shared/connections/connection';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
@@ -34,7 +34,9 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
   }
   const distribution = distributions[system];
   const dataDirectory = distribution.isPlainEtcd ? await askDataDirectory(title) : distribution.dataDirectory;
-  const chosen = dataDirectory && (await chooseCluster(services, title));
+  // The plan for a sample must not name the members of a user's cluster.
+  const chosen: { readonly connection?: Connection } | undefined | '' =
+    dataDirectory && (isSample(snapshot) ? {} : await chooseCluster(services, title));
   if (!chosen) {
     return undefined;
   }

@@ -18,6 +18,7 @@ import { isFile, type LogSources, sourceKind } from '#report/connectionConfigura
 import { errorSentence } from '#report/errors/errorSentences';
 import { shortened } from '#report/messageText';
 import { type FileKind, looksLikeLog, otherKind } from '#sources/files/fileKind';
+import { isSample } from '../shared/connections/connectedSource';
 import type { Connection } from '../shared/connections/connection';
 import { pickConnection } from '../shared/dialogs/chooseConnection';
 import { offerCommands, showErrorMessage, showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
@@ -97,7 +98,9 @@ function logSources({ connections }: SnapshotServices, path: string): LogSources
   // What open files have from before the log completes it. Those of a different cluster do not fit, and are not used.
   const pathsOf = (kind: FileSource['kind']) =>
     connections.all.flatMap(({ configuration, source }) =>
-      source?.file && source.kind === kind && configuration.file?.path !== path ? [source.file.path] : [],
+      source?.file && source.kind === kind && !isSample(source) && configuration.file?.path !== path
+        ? [source.file.path]
+        : [],
     );
   return { databases: pathsOf('snapshot'), logs: pathsOf('wal') };
 }

@@ -12,6 +12,7 @@ import { delimiterOf } from '../shared/settings';
 import { type CopyTarget, isCopyTarget } from '../shared/targets/copyTarget';
 import { isConnectionTarget } from '../shared/targets/keyTarget';
 import { connectionIdOf, givenRows, type KeysRow, keyRowsOf } from '../shared/targets/selectedRows';
+import { refuseSample } from '../shared/writes/refuseSample';
 import { copyKeys } from './copyKeys';
 
 /**
@@ -21,6 +22,8 @@ import { copyKeys } from './copyKeys';
 export async function copyToConnection(services: Services, row: unknown, selected: unknown): Promise<void> {
   const target = isCopyTarget(row) ? row : await askCopy(services, givenRows(services, row, selected));
   if (target) {
+    // Rows that were dragged have not passed the questions.
+    refuseSample(services.connections.find(target.rows[0]?.connectionId ?? ''));
     await copyKeys(services, target);
   }
 }
@@ -34,6 +37,7 @@ async function askCopy(services: Services, given: readonly unknown[]): Promise<C
   const rows: readonly KeysRow[] = isWhole ? [{ connectionId: first.connectionId, prefix: emptyBytes }] : keyRows;
   const sourceId = connectionIdOf(rows);
   const source = sourceId === undefined ? undefined : connections.find(sourceId);
+  refuseSample(source);
   const title = l10n.t('Copy to Connection');
   // A whole keyspace cannot be copied into itself.
   const to = source && (await pickWritableConnection(services, title, isWhole ? source : undefined));

@@ -1,4 +1,5 @@
 /** What the filter Deleted of History can do with deleted keys. */
+
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Answer } from '#capabilities/answer';
@@ -22,6 +23,7 @@ import type { Services } from '../../shared/services';
 import type { KeysTarget } from '../../shared/targets/keyTarget';
 import { heldValues } from '../../shared/values/heldValues';
 import { requireGeneration } from '../../shared/writes/confirmChange';
+import { refuseSample } from '../../shared/writes/refuseSample';
 import { restoreManyKeys } from '../restore/restoreManyKeys';
 import { restoreOneKey } from '../restore/restoreOneKey';
 
@@ -107,6 +109,7 @@ async function readRevisionBefore(services: Services, found: FoundKeys, deleted:
 export async function restoreKeys(services: Services, found: FoundKeys, { source, keys }: KeysOfSource): Promise<void> {
   const { connections } = services;
   const { connectionId, held } = await openOrigin(services, found, source);
+  refuseSample(connections.find(connectionId));
   const to = found.clusterId ?? (await pickWritableConnection(services, l10n.t('Restore To')))?.configuration.id;
   if (to === undefined) {
     return;

@@ -20,6 +20,7 @@ import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow } from '../../shared/targets/selectedRows';
 import { heldValues } from '../../shared/values/heldValues';
+import { refuseSample } from '../../shared/writes/refuseSample';
 import { compare, restoreDifferences } from '../compare/compare';
 import { restoreOneKey } from './restoreOneKey';
 
@@ -35,6 +36,7 @@ export async function restoreRevision(services: Services, given: unknown, option
   }
   const { connectionId, key, revision } = target;
   const { connections } = services;
+  refuseSample(connections.find(connectionId));
   const to = connections.find(connectionId)?.configuration.file
     ? await pickWritableConnection(services, l10n.t('Restore To'))
     : connections.find(connectionId);
@@ -107,6 +109,7 @@ async function askRestoration(services: Services, given: unknown, selected: unkn
     );
     return undefined;
   }
+  refuseSample(source);
   const to = source.configuration.file ? await pickWritableConnection(services, l10n.t('Restore To')) : source;
   if (!to) {
     return undefined;

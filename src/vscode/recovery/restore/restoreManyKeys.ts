@@ -15,6 +15,7 @@ import { connectedSource } from '../../shared/connections/connectedSource';
 import { showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/confirmChange';
+import { refuseSample } from '../../shared/writes/refuseSample';
 import { followRestoration } from './restoreCheck';
 
 /**
@@ -28,6 +29,7 @@ export async function restoreManyKeys(
   compared: ComparedKeys,
   generation: number | undefined,
 ): Promise<void> {
+  refuseSample(services.connections.find(request.left.connectionId));
   const { connectionId } = request.right;
   const cluster = await clusterToChange(
     services,

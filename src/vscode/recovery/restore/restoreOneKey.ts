@@ -24,6 +24,7 @@ import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { loadDescribeChange } from '../../shared/values/messageTypeSettings';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/confirmChange';
 import { untilUnchanged } from '../../shared/writes/keyChanges';
+import { refuseSample } from '../../shared/writes/refuseSample';
 import { closeDifference, openDifference } from '../compare/openDifference';
 import { followRestoration } from './restoreCheck';
 import { restoreManyKeys } from './restoreManyKeys';
@@ -48,6 +49,7 @@ export async function restoreOneKey(
   difference: ListedDifference,
   options: RestoreOptions = {},
 ): Promise<boolean> {
+  refuseSample(services.connections.find(request.left.connectionId));
   const target: KeyTarget = { connectionId: request.right.connectionId, key: difference.key };
   try {
     return await showAndRestore(services, request, difference, target, options);
