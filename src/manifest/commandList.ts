@@ -333,7 +333,6 @@ export const commandList = {
     palette: [hasConnections],
     menus: [keyspace.row('1_open@7', is('favorite'), one)],
   },
-  openFavorite: { title: 'Open Favorite', palette: false },
   toggleManagedFields: {
     title: 'Toggle managedFields',
     icon: 'eye',
@@ -344,11 +343,6 @@ export const commandList = {
     title: 'Reveal Values',
     palette: [isAmong(context.hiddenDocuments)],
     menus: [editorTitle('1_open@3', isAmong(context.hiddenDocuments))],
-  },
-  hideValues: {
-    title: 'Hide Values',
-    palette: [isAmong(context.revealedDocuments)],
-    menus: [editorTitle('1_open@3', isAmong(context.revealedDocuments))],
   },
   showDecodedData: {
     title: 'Show Decoded Data',

@@ -3,7 +3,16 @@
 import type { commandList } from './commandList';
 
 /** Only our own buttons, rows and links run these, so package.json does not declare them. */
-type InternalCommand = 'compareField' | 'editEntry' | 'loadMore' | 'repair' | 'restoreField' | 'showUsers' | 'signIn';
+type InternalCommand =
+  | 'compareField'
+  | 'editEntry'
+  | 'hideValues'
+  | 'loadMore'
+  | 'openFavorite'
+  | 'repair'
+  | 'restoreField'
+  | 'showUsers'
+  | 'signIn';
 
 /** The name of a command in the code: `openKey` for `etcdscope.openKey`. */
 export type CommandName = keyof typeof commandList | InternalCommand;

@@ -63,9 +63,8 @@ export const contextKeys = {
   /** URIs of the open documents whose objects have managedFields, and of those that show a Secret. */
   managedDocuments: 'etcdscope.managedDocuments',
   secretDocuments: 'etcdscope.secretDocuments',
-  /** URIs of the open documents with the values of Secrets: as placeholders, and revealed. */
+  /** URIs of the open documents with placeholders for the values of Secrets. */
   hiddenDocuments: 'etcdscope.hiddenDocuments',
-  revealedDocuments: 'etcdscope.revealedDocuments',
   /** URIs of the open documents of decrypted values that are read-only until the user asks to edit them. */
   decryptedDocuments: 'etcdscope.decryptedDocuments',
   hasSearch: 'etcdscope.hasSearch',

@@ -99,7 +99,6 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
       setEncryptionConfiguration: l10n.t('decrypt secrets'),
       setKmsPlugin: l10n.t('decrypt secrets'),
       revealValues: l10n.t('secret, placeholder'),
-      hideValues: '',
       showDecodedData: l10n.t('secret, base64, password'),
       editDecryptedValue: '',
       showRawBytes: l10n.t('hex dump'),

@@ -23,7 +23,6 @@ export function keepDocumentContexts(bases: DocumentStates, permissions: EditPer
       (facts, { query }) => hasEncodedData(facts) && facts.keyValue !== undefined && query === '',
     ],
     [contextKeys.hiddenDocuments, ({ secretValues }) => secretValues === 'hidden'],
-    [contextKeys.revealedDocuments, ({ secretValues }) => secretValues === 'revealed'],
     [contextKeys.decryptedDocuments, (facts, uri) => permissions.needsPermission(uri, facts)],
   ];
   const disposables = new DisposableStore();

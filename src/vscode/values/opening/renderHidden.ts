@@ -59,7 +59,9 @@ export async function renderHidden(
   const bytes = entry ? dataEntriesOf(content.object).get(entry.name) : content.value;
   const paragraphs = presentItems([
     !entry && corruptionNotice(key, content, etcdPrefixes),
-    l10n.t('This text is hidden, because it contains secret values. To show it, run "etcd: Reveal Values".'),
+    l10n.t(
+      'This text is hidden, because it contains secret values. To show it, click Reveal Values above it or in the menu of the editor.',
+    ),
   ]);
   const placeholder = createPlaceholder([], latin1FromBytes(bytes ?? emptyBytes), placeholderKey);
   const text = [...paragraphs.map(wrapped), placeholder].join('\n\n');
