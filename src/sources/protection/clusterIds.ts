@@ -13,7 +13,7 @@ import { readTlsFiles } from '../readTlsFiles';
 /** Milliseconds. A marked connection can belong to a network that is not reachable now, and must not hold up others. */
 const maxQuestionTime = 2000;
 
-/** The recent questions to clusters, by their first record. One change is checked several times. */
+/** The questions that are open or have just failed, by their first record. One change is checked several times. */
 const questions = new LRUCache<string, Promise<void>>({ max: 1000, ttl: 30_000 });
 
 /**
@@ -62,7 +62,11 @@ export async function findClusterIds(entry: ConnectionConfiguration): Promise<re
     questions.set(first, question);
   }
   await question;
-  return readIds(paths);
+  const learned = await readIds(paths);
+  if (learned.length > 0) {
+    questions.delete(first);
+  }
+  return learned;
 }
 
 async function askCluster(entry: ConnectionConfiguration): Promise<void> {

@@ -37,7 +37,7 @@ export async function decideProtection(
   const sameId = namesOf(stillStricter(match.sameId));
   const withoutId = namesOf(stillStricter(match.withoutId));
   const gaps = {
-    uncompared: namesOf(match.unresolved.filter(each => !match.sameId.includes(each))),
+    uncompared: namesOf(match.unresolved),
     ...(withoutId.length > 0 && { withoutId }),
   };
   if (possible.length > 0 || sameId.length > 0) {

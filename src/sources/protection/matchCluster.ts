@@ -42,11 +42,11 @@ export interface ClusterMatch<Entry> {
   readonly undecided: readonly Entry[];
   /** Set if the reason for `undecided` is this name of the cluster. Otherwise, the member list is missing. */
   readonly unresolvedHost?: string | undefined;
-  /** Those that count as different, although the resolver gave no answer for their own names. */
+  /** Those that count as different, although the resolver gave no answer for their own names, and no ID settles it. */
   readonly unresolved: readonly Entry[];
   /** Those that have only the cluster ID in common. Clusters that were set up with the same flags have that too. */
   readonly sameId: readonly Entry[];
-  /** Those that count as different, although their cluster ID is unknown. */
+  /** The others that count as different, although their cluster ID is unknown. */
   readonly withoutId: readonly Entry[];
 }
 
@@ -104,21 +104,20 @@ export async function matchCluster<Entry extends ConnectionConfiguration>(
     }
   }
   const different = candidates.filter(each => !same.includes(each) && !undecided.includes(each));
-  return { same, undecided, unresolved, unresolvedHost, ...(await compareIds(membership?.clusterId, different)) };
-}
-
-async function compareIds<Entry extends ConnectionConfiguration>(
-  clusterId: bigint | undefined,
-  candidates: readonly Entry[],
-): Promise<Pick<ClusterMatch<Entry>, 'sameId' | 'withoutId'>> {
+  const clusterId = membership?.clusterId;
   // kine and a gRPC proxy report the ID 0, which identifies nothing.
   if (clusterId === undefined || clusterId === 0n) {
-    return { sameId: [], withoutId: [] };
+    return { same, undecided, unresolved, unresolvedHost, sameId: [], withoutId: [] };
   }
-  const ids = await Promise.all(candidates.map(findClusterIds));
+  const ids = await Promise.all(different.map(findClusterIds));
+  const withoutId = different.filter((_, index) => ids[index]?.length === 0);
   return {
-    sameId: candidates.filter((_, index) => ids[index]?.includes(clusterId)),
-    withoutId: candidates.filter((_, index) => ids[index]?.length === 0),
+    same,
+    undecided,
+    unresolved: unresolved.filter(each => withoutId.includes(each)),
+    unresolvedHost,
+    sameId: different.filter((_, index) => ids[index]?.includes(clusterId)),
+    withoutId: withoutId.filter(each => !unresolved.includes(each)),
   };
 }
 

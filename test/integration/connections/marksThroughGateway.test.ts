@@ -125,7 +125,7 @@ describe('a mark, through a gateway or a proxy', function () {
     assert.equal(await etcd.etcdctl(['get', '/old/a']), '');
   });
 
-  it('has the name typed in a terminal', async () => {
+  it('has the name typed in a terminal @slow', async () => {
     await save(gateway.endpoint);
     const args = ['put', '/typed', '1', `--endpoints=${member}`, `--settings=${settings}`];
     assert.match((await runInTerminal(args, 'y')).stdout, /SAME CLUSTER ID AS 'live'.*Nothing was changed/s);
@@ -159,7 +159,7 @@ describe('a mark, through a gateway or a proxy', function () {
     assert.deepEqual(await stored(), { version: 2, ids: ['abc'] });
   });
 
-  it('loses no ID if several processes write at once', async () => {
+  it('loses no ID if several processes write at once @slow', async () => {
     const endpoints = [gateway.endpoint, proxy.endpoint, member];
     const connections = endpoints.map((endpoint, index) => ({ name: `c${index}`, endpoints: [endpoint] }));
     await writeFile(settings, JSON.stringify({ 'etcdscope.connections': connections }));

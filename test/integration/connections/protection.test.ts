@@ -41,7 +41,7 @@ describe('the protection of a cluster', function () {
   before(async () => {
     cluster = await startDisturbedCluster();
     otherMember = cluster.endpoints.slice(1, 2);
-    pretendOtherCluster([...elsewhere, 'http://192.0.2.1:12379', 'http://far.test:2379']);
+    pretendOtherCluster([...elsewhere, 'http://192.0.2.1:12379']);
   });
   afterEach(() => cluster.disturb(undefined));
   after(() => cluster?.stop());
@@ -147,11 +147,13 @@ describe('the protection of a cluster', function () {
 
   it('is not blocked by a marked connection whose name does not resolve', async () => {
     const app = connection('app', cluster.endpoints.slice(0, 1));
-    const far = connection('far', ['http://far.test:2379'], { readOnly: true });
+    const far = connection('far', ['http://far.test:2379'], { readOnly: true, username: 'root' });
     resolveAs({ 'far.test': 'ENOTFOUND' });
-    assert.deepEqual(await decide(app, far), { state: 'unmarked', uncompared: [] });
+    assert.deepEqual(await decide(app, far), { state: 'unmarked', uncompared: [], withoutId: ['far'] });
     resolveAs({ 'far.test': 'EAI_AGAIN' });
     assert.deepEqual(await decide(app, far), { state: 'unmarked', uncompared: ['far'] });
+    pretendOtherCluster(far.endpoints);
+    assert.deepEqual(await decide(app, far), { state: 'unmarked', uncompared: [] });
   });
 
   it('is unknown if the resolver does not answer for the name of the cluster itself', async () => {

@@ -77,7 +77,7 @@ describe('the permission of an agent in the MCP server', function () {
     }
   });
 
-  it('follows from an explicit choice in the setting, but a name does not carry it to a new address', async () => {
+  it('follows from an explicit choice in the setting, but a name does not carry it to a new address @slow', async () => {
     await save({ lab: true });
     await serve([], async ask => {
       assert.deepEqual(await readBoth(ask), ['of-lab']);
