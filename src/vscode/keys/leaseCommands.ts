@@ -51,6 +51,9 @@ async function readLease({ cluster, current }: ChosenKey): Promise<Lease | undef
   return current.lease === 0n ? undefined : cluster.store.leases.read(current.lease);
 }
 
+/** The answer that removes the lease of a key. An empty one changes nothing. */
+const never = 'never';
+
 /** Lets a key expire after some time, or never. */
 export function setTimeToLive(services: Services, row: unknown): Promise<void> {
   return withKey(services, row, async ({ cluster, current }) => {
@@ -60,13 +63,14 @@ export function setTimeToLive(services: Services, row: unknown): Promise<void> {
       title: l10n.t('Time to Live: {0}', quoted(key)),
       prompt: lease
         ? l10n.t(
-            'The key expires in {0}. Enter another time, such as 30s, 10m or 2h, or nothing to keep it.',
+            'The key expires in {0}. Enter another time, such as 30s, 10m or 2h. To remove its lease, enter {1}.',
             durationText(lease.remaining * 1000),
+            never,
           )
         : l10n.t('The key does not expire. Enter a time after which etcd deletes it, such as 30s, 10m or 2h.'),
-      validateInput: text => (text === '' ? undefined : findTimeProblem(text)),
+      validateInput: text => (text === '' || text.trim() === never ? undefined : findTimeProblem(text)),
     });
-    if (typed === undefined || (typed === '' && !lease)) {
+    if (!typed || (typed.trim() === never && !lease)) {
       return;
     }
     const seconds = parseTimeToLive(typed);

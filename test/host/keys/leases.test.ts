@@ -50,6 +50,9 @@ describe('leases, and commands for values', function () {
     assert.ok(remaining > 7000 && remaining <= 7200, String(remaining));
     scriptDialogs({ input: '' });
     await run(commands.setTimeToLive, target('/session'));
+    assert.equal((await cluster.get('/session'))?.lease, lease);
+    scriptDialogs({ input: 'never' });
+    await run(commands.setTimeToLive, target('/session'));
     const kept = await cluster.get('/session');
     assert.deepEqual([valueText(kept), kept?.lease], ['open', 0n]);
     assert.equal(messages.at(-1), "'/session' no longer expires.");
