@@ -106,7 +106,7 @@ describe('the command line', function () {
       [2, /For Kubernetes, write "ns shop"/, 'delete', 'ns/shop', '--dry-run'],
       [2, /Name an object with --prefix/, 'diff', sample, 'deploy/web'],
       [2, /Neither the source nor the cluster/, 'restore', '/mistyped', '--from', sample],
-      [0, /does NOT then delete the objects of a namespace/, 'delete', 'ns', 'shop', '--dry-run'],
+      [2, /still has objects/, 'delete', 'ns', 'shop', '--dry-run'],
       [0, /If the object was restored/, 'history', 'cm/kube-root-ca.crt', '-n', 'shop', '--snapshot', sample],
       [0, /'deploy\/api' is taken as '\S+payments\/api'/, 'get', 'deploy/api', '--snapshot', sample],
       [0, /Nothing that matches 'cm\/many' was deleted/, 'deleted', 'cm/many', '--snapshot', sample],

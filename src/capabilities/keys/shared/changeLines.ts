@@ -48,19 +48,10 @@ export function kubernetesLine(keys: readonly Uint8Array[], etcdPrefixes: EtcdPr
   if (keys.every(key => registryOfKey(key, etcdPrefixes) === undefined)) {
     return undefined;
   }
-  // Only a finalizer empties these two.
-  const containers = keys.filter(key => {
-    const what = describeRegistryKey(key, etcdPrefixes)?.what;
-    return what === 'namespace' || what === 'definition';
-  });
   const bypass = l10n.t(
     'This is the state of a Kubernetes cluster. Deleting it here bypasses the API server: no finalizers, no admission.',
   );
   const after = [
-    containers.length > 0 &&
-      l10n.t(
-        'Kubernetes does NOT then delete the objects of a namespace or a CustomResourceDefinition, and Pods keep running. For that, use kubectl delete.',
-      ),
     keys.some(key => describeRegistryKey(key, etcdPrefixes)?.what === 'namespace') &&
       l10n.t('Until the namespace is created again, updates, evictions and token requests in it fail.'),
     keys.some(key => describeRegistryKey(key, etcdPrefixes)?.resource === 'services') &&

@@ -35,6 +35,7 @@ import {
   kubernetesLine,
   maxListedKeys,
 } from './changeLines';
+import { containerRefusal } from './containerRefusal';
 import { canUndo, type UndoableWrite } from './undoableWrite';
 
 const resourcesWithEntries: ReadonlySet<string> = new Set(['secrets', 'configmaps']);
@@ -55,6 +56,10 @@ export async function keyDeletion(
 ): Promise<ClusterChange> {
   const { configuration, etcdPrefixes } = cluster;
   const { key, modRevision, lease } = current;
+  const refusal = await containerRefusal(cluster, { keys: [key] });
+  if (refusal) {
+    return refusal;
+  }
   const revision = numberText(modRevision);
   // In Kubernetes, an entry of these objects is also called a key.
   const hasEntries = resourcesWithEntries.has(describeRegistryKey(key, etcdPrefixes)?.resource ?? '');
@@ -104,6 +109,10 @@ export async function plannedDeletion(
   if (keys.length === 0) {
     return noChange(l10n.t('These keys were already deleted.'));
   }
+  const refusal = await containerRefusal(cluster, { keys });
+  if (refusal) {
+    return refusal;
+  }
   return {
     effects: keys.map(key => ({ action: 'delete', key })),
     ...questionOf(cluster.configuration, {
@@ -150,6 +159,10 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
         : l10n.t('There are no keys with the prefix {0}.', quoted(prefix)),
       await zeroDelimitedText(store, prefix),
     );
+  }
+  const refusal = await containerRefusal(cluster, { prefix });
+  if (refusal) {
+    return refusal;
   }
   const kubernetes = kubernetesLine([prefix, ...keys], cluster.etcdPrefixes);
   const { keyValues: first } = await store.range({ ...prefixRange(prefix), keysOnly: true, limit: maxLockKeys });
