@@ -143,6 +143,7 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
   command.action(async () => {
     const given = command.opts();
     const options: Options = { ...given, output: given.writeOut ?? given.output };
+    refuseUnusedOutputOptions(command, capability, options.output ?? '');
     session.isJson = ['json', 'jsonl', 'record', 'etcdctl-json'].includes(options.output ?? '');
     if (options.prevKv && options.output !== 'table') {
       throw new UsageError('--prev-kv prints text, so it cannot be combined with a different format.');
@@ -170,10 +171,11 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
         : command.args;
     // The source of a restore plan is a file, so the options of a cluster name the one that is to be restored.
     const hasBoth = 'cluster' in input.fields && namesCluster(session.options);
+    // `--all` also means the whole list, which a stream prints anyway. A field of that name has its own meaning.
+    const listsAll = given.all && input.fields.skip && !input.fields.all && !capability.streams?.[options.output ?? ''];
     const values = {
       ...(hasBoth && { cluster: clusterOfOptions }),
-      // The `--all` of the command line also means the whole list. A field of that name has its own meaning.
-      ...(given.all && input.fields.skip && !input.fields.all && { limit: maxLimit }),
+      ...(listsAll && { limit: maxLimit }),
       ...given,
       ...Object.fromEntries(
         positional.map(([name, { type }], at) => [name, type === 'texts' ? args.slice(at) : args[at]]),
@@ -190,6 +192,17 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
   });
 }
 
+/** @throws UsageError for an option that the format of the output would ignore. */
+function refuseUnusedOutputOptions(command: Command, { streams }: AnyCapability, format: string): void {
+  const { output, failOn } = command.opts();
+  if (command.getOptionValueSource('output') === 'cli' && output !== format) {
+    throw new UsageError('Give only one format: --output and --write-out are the same option.');
+  }
+  if (failOn === 'warning' && streams?.[format]) {
+    throw new UsageError(`--fail-on judges a report, and -o ${format} prints none. Add -o table.`);
+  }
+}
+
 function optionOf(name: string, { type, description, choices, isRequired = false }: InputField): Option {
   const value = { flag: '', texts: ' <text>', count: ' <number>' }[type as string] ?? ` <${type}>`;
   // As in kubectl.
@@ -202,7 +215,7 @@ function optionOf(name: string, { type, description, choices, isRequired = false
   option.negate = false;
   if (type === 'texts' || type === 'source') {
     option.argParser(collect);
-  } else if (type === 'text' || type === 'file') {
+  } else if (type !== 'flag') {
     // Otherwise, the first one would be dropped without a word.
     option.argParser((given: string, earlier: string | undefined) => {
       if (earlier !== undefined) {

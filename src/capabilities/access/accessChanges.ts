@@ -25,6 +25,7 @@ import {
   questionOf,
   refusedChange,
 } from '../clusterChange';
+import { findOption, refuseOptions } from '../refuseOptions';
 import type { ClusterSource } from '../source';
 import { nameToType } from '../typedConfirmation';
 import { namesText, rightsText, root, usersOf, warnAboutRange } from './permissionTexts';
@@ -153,8 +154,8 @@ const rangeFields = {
 
 function rangeOf(input: { key: string; prefix?: boolean | undefined; rangeEnd?: string | undefined }): KeyRange {
   const { key, prefix, rangeEnd } = input;
-  // An explicit end takes precedence over `prefix`. The question shows the resulting range.
-  return prefix && !rangeEnd
+  refuseOptions(input, ['rangeEnd'], findOption(input, ['prefix']));
+  return prefix
     ? prefixRange(prefixFromInput(key))
     : { key: keyFromInput(key), ...(rangeEnd && { rangeEnd: keyFromInput(rangeEnd) }) };
 }

@@ -99,6 +99,7 @@ describe('a search in the language of kubectl', () => {
 
   it('has no other keys in a namespace or of a kind', () => {
     assert.equal(matchOf('-n shop', '/apps/my-new-shop'), undefined);
+    assert.equal(matchOf('pods -A', '/my-app/pods/a'), undefined);
     assert.equal(matchOf('svc', '/services/web'), undefined);
   });
 

@@ -7,7 +7,7 @@ import type { Shape, ShapeType } from '#core/base/shape';
 import { collectMembers } from '#core/health/collectMembers';
 import { settleAsFact } from '#core/health/fact';
 import { hasAlarm, highestInStatuses } from '#core/health/quorum';
-import { distributionOf } from '#core/nodes/distributions';
+import { distributionOf, distributions } from '#core/nodes/distributions';
 import { systems } from '#core/nodes/nodeSetup';
 import { findMemberFiles } from '#core/snapshot/findDatabase';
 import { isRebuildCertain } from '#core/snapshot/rebuildAccount';
@@ -18,6 +18,7 @@ import { readPackedFormat } from '#core/snapshot/unpacking';
 import { type Capability, field, inputOf, required } from '../../capability';
 import { readConfiguration } from '../../encryption/shared/readConfiguration';
 import { namespaceKeys, storesKubernetes } from '../../knownRegistries';
+import { refuseOptions } from '../../refuseOptions';
 import { areDifferentClusters } from '../../sameCluster';
 import type { ClusterSource, FileSource, Source } from '../../source';
 import { judgeBackup } from '../check/judgeBackup';
@@ -58,6 +59,10 @@ export const restoreGuideCapability: Capability<
   input,
   run: async (source, given, { signal, progress, openSource }) => {
     const { system, dataDirectory } = given;
+    // talosctl restores without naming a directory.
+    if (system === 'talos' && dataDirectory !== distributions.talos.dataDirectory) {
+      refuseOptions(given, ['dataDirectory'], '--system talos');
+    }
     const gone = given.gone?.flatMap(names => names.split(','));
     const live = given.cluster === undefined ? undefined : await openSource?.(given.cluster);
     if (given.cluster !== undefined && !live?.store) {

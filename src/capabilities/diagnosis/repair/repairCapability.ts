@@ -15,6 +15,7 @@ import type { ApplyContext } from '../../clusterChange';
 import { type ChangeButton, isPlanTooOld, type LongChange, type LongOutcome, tooOldOutcome } from '../../longChange';
 import type { NodeAccess } from '../../nodeAccess';
 import { listNamesToConfirm, type Protection } from '../../protection';
+import { findOption, refuseOptions } from '../../refuseOptions';
 import { abandonRepair, describeAbandoning, planAbandoning } from './abandonChange';
 import { carryOutRepair, isSettled, type RepairProposal, type RunListener, runSteps } from './carryOutRepair';
 import { listSurprises, losesWrites, type PreparedAction, prepareAction } from './prepareAction';
@@ -65,7 +66,9 @@ export const repairCapability: Capability<'nodes', RepairInput, RepairChange, Ch
   needs: 'nodes',
   effect: 'changes',
   input,
-  run: (access, { gone = [], replace = [], from, undo, abandon }, context) => {
+  run: (access, given, context) => {
+    const { gone = [], replace = [], from, undo, abandon } = given;
+    refuseOptions({ replace: replace[0] }, ['replace'], findOption(given, ['undo', 'abandon']));
     const split = (lists: readonly string[]) => lists.flatMap(names => names.split(',')).filter(Boolean);
     const request = { gone: split(gone), replace: split(replace), from, undo, abandon };
     return withSession(access, context, async session => {

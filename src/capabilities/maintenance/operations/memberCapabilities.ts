@@ -11,6 +11,7 @@ import type { StepReport } from '#core/operations/runPlan';
 import { textOfSection } from '#report/writers/reportText';
 import { argument, field, type InputShape, inputOf, required } from '../../capability';
 import { memberIdText, memberNamed } from '../../memberFacts';
+import { findOption, refuseOptions } from '../../refuseOptions';
 import { changeOfPlan, type OperationTexts, type PlanCapability, planCapability } from './changeOfPlan';
 import { memberChangeView, startSection } from './memberChangeView';
 import { changeLabel, changeQuestion } from './memberTexts';
@@ -81,12 +82,11 @@ export const addMemberCapability = memberCapability(
     name: argument(required(field.text(l10n.t('The name of the new member.'), isName))),
     peerUrls,
     replaces: field.text(l10n.t('The member to remove: first if it is down, otherwise when the new one has the data.')),
-    voting: field.flag(
-      l10n.t('Gives it a vote at once, unless it replaces a member. It counts as failed until it has started.'),
-    ),
+    voting: field.flag(l10n.t('Gives it a vote at once. It counts as failed until it has started.')),
     joined: field.text(l10n.t('The new member, if an earlier run has already added it.')),
   }),
   (given, idOf) => {
+    refuseOptions(given, ['voting'], findOption(given, ['replaces']));
     const { name, replaces, voting, joined } = given;
     const added = { name, peerUrls: given.peerUrls.split(',') };
     const change: MemberChange =

@@ -19,6 +19,7 @@ import { type ChangedCluster, writableCluster } from '../../keys/shared/changedC
 import { skipValidationField } from '../../keys/writeGate';
 import { collectPage } from '../../listed';
 import { nameField, namespaceFields } from '../../nameFields';
+import { findOption, refuseOptions } from '../../refuseOptions';
 import type { Source } from '../../source';
 import { hasGap } from '../../sourceGaps';
 import { listComparison } from '../compare/compareSources';
@@ -81,6 +82,7 @@ export const restoreCapability: Capability<'cluster', Input, ClusterChange> = {
   effect: 'changes',
   input,
   run: async (target, input, context) => {
+    refuseOptions(input, ['overwriteLeased'], findOption(input, ['onlyDeleted']));
     const cluster = await writableCluster(target, context);
     if ((input.prefix || input.onlyDeleted) && input.field !== undefined) {
       return refusedChange(l10n.t('Nothing was written: a field can only be restored in one key that exists.'));

@@ -58,8 +58,6 @@ export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: Query
   const parsed = parseObjectQuery(text);
   const { words, typedWords, namespace, hasSyntax, readings } = parsed;
   const hasKind = readings.some(({ isBuiltIn }) => isBuiltIn);
-  // An option that a command line has given is no part of a key.
-  const hasText = keyPattern(typed);
   const hasWords = keyPattern(words.join(' '));
   const kinds = readings.map(reading => ({ ...reading, hasOthers: keyPattern(reading.otherWords.join(' ')) }));
 
@@ -82,7 +80,8 @@ export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: Query
     if (object?.name !== undefined) {
       return matchOfObject(key, object, object.name);
     }
-    return namespace === undefined && spellingsOf(key).some(hasText) ? 'text' : undefined;
+    // With -n or -A, only objects are meant.
+    return !hasSyntax && spellingsOf(key).some(hasWords) ? 'text' : undefined;
   };
   const fitsPaths = createPathTest(parsed, etcdPrefixes);
   const hasWildcards = typedWords.some(hasWildcard);

@@ -86,10 +86,15 @@ export function storeTexts(): ErrorTexts<
             )
           : undefined) ??
         ending(fact('changed'), changed =>
-          l10n.t(
-            'Nothing was deleted: {changed} keys with this prefix were added or changed in {cluster} in the meantime. Review them before you delete.',
-            { cluster, changed },
-          ),
+          changed === '1'
+            ? l10n.t(
+                'Nothing was deleted: 1 key with this prefix was added or changed in {cluster} in the meantime. Review it before you delete.',
+                { cluster },
+              )
+            : l10n.t(
+                'Nothing was deleted: {changed} keys with this prefix were added or changed in {cluster} in the meantime. Review them before you delete.',
+                { cluster, changed },
+              ),
         ) ??
         sentences(
           l10n.t('Nothing was written: another client changed {key} in {cluster} in the meantime.', { key, cluster }),

@@ -204,6 +204,14 @@ describe('searchValues', () => {
     ]);
   });
 
+  it('follows the aliases and merge keys of YAML', async () => {
+    const stored = [['/a', bytesFromText('base: &base\n  port: &port 80\nweb:\n  <<: *base\nother: *port\n')] as const];
+    const matching = ['other = 80', 'other != null', 'web.port = 80', 'web.host != a'];
+    for (const query of [...matching, 'other = null', 'web.port != 80']) {
+      assert.equal((await search(parseFieldQuery(query), stored)).length, Number(matching.includes(query)), query);
+    }
+  });
+
   it('finds a missing field with != only if its parent exists', async () => {
     const pod = (name: string, spec: object) =>
       encoded(`/registry/pods/a/${name}`, {

@@ -4,7 +4,7 @@ import { corruptedAt } from '../../corruptedValue';
 import type { DecodedValue } from '../../decodedValue';
 import { decodePartly } from '../../decodeValue';
 import { type FieldSelection, selectFields } from '../../fieldSelection';
-import { isJsonObject, withValueAt } from '../../json';
+import { isJsonObject, type JsonValue, withValueAt } from '../../json';
 import { fieldsThatMatch, matchesMissingField } from '../../matchFields';
 import { hasEnvelope } from '../../objectEnvelope';
 import { findOneLineJson } from '../../plainJson';
@@ -15,6 +15,8 @@ import { unescapedYaml } from '../../unescapedYaml';
 import { decodeContent, isTooLargeToUnpack } from '../../unpackValue';
 import type { FieldQuery, FoundField, FoundLine, ValueQuery } from '../../valueQuery';
 import { writeYaml } from '../../writeYaml';
+import { NoFieldsError, toJson } from '../fields/fieldTree';
+import { parseYaml } from '../fields/parseYaml';
 import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
 import { locateFields } from '../references/findReferences';
@@ -167,13 +169,16 @@ function matchFields(
   let start = 0;
   for (const document of text.split(/^(?=---\s)/m)) {
     if (mayMatch(document, query)) {
-      const relevant = relevantLines(document, query.path);
+      // The anchor of an alias can be in any field.
+      const hasAliases = /\s&[\w-]/.test(document) && /[\s[,]\*[\w-]/.test(document);
+      const relevant = hasAliases ? document : relevantLines(document, query.path);
       if (!mayParse(relevant)) {
         return undefined;
       }
       const located = locateFields(relevant);
       // A mapping has no lines left if it lacks the field.
-      const found = located && fieldsThatMatch(located.object ?? {}, query);
+      const fields = hasAliases ? resolveAliases(document) : located && (located.object ?? {});
+      const found = fields && fieldsThatMatch(fields, query);
       if (!found) {
         return undefined;
       }
@@ -186,6 +191,19 @@ function matchFields(
     start += document.split('\n').length - 1;
   }
   return { lines, count };
+}
+
+/** Returns the fields of a YAML document; undefined if it is not valid, or if its aliases expand too far. */
+function resolveAliases(document: string): JsonValue | undefined {
+  try {
+    // The length of the text is limited already.
+    return toJson(parseYaml(document, Number.POSITIVE_INFINITY).tree);
+  } catch (error) {
+    if (error instanceof NoFieldsError) {
+      return undefined;
+    }
+    throw error;
+  }
 }
 
 /** Returns false for most texts that are not YAML, or have neither the field nor a parent that can lack it. */
