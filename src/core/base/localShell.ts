@@ -20,11 +20,13 @@ export function withBinaryPipes(command: string): string {
 /**
  * Returns a command that saves the output of a command in a new file that only the user can read. It fails if the file
  * exists, because that can be the only copy, and would keep its mode. On Windows, the folder decides who can read the
- * file, and an existing file is replaced.
+ * file.
  * @param command As for {@link withBinaryPipes}.
  * @param file A name that needs no quotes.
  */
 export function savingToNewFile(command: string, file: string): string {
   const saving = `${command} > ${file}`;
-  return usesPowerShell() ? withBinaryPipes(saving) : `(umask 077; set -C; ${saving})`;
+  return usesPowerShell()
+    ? withBinaryPipes(`if exist ${file} (echo ${file} already exists.& exit 1) else ${saving}`)
+    : `(umask 077; set -C; ${saving})`;
 }

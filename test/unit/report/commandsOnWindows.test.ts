@@ -15,14 +15,14 @@ describe('a command that is printed on Windows', () => {
     return command;
   }
 
-  it('copies the log of a member without converting it', () => {
+  it('copies the log of a member without converting it, and replaces no file', () => {
     assert.equal(
       passedToCmd(() => copyCommand('kubeadm', 'cp1', 'me@[::1]:22')),
-      "ssh ssh://me@[::1]:22 sudo tar -C /var/lib/etcd -cz --exclude='*.tmp' member/snap member/wal > member.tgz",
+      "if exist member.tgz (echo member.tgz already exists.& exit 1) else ssh ssh://me@[::1]:22 sudo tar -C /var/lib/etcd -cz --exclude='*.tmp' member/snap member/wal > member.tgz",
     );
     assert.equal(
       passedToCmd(() => copyCommand('openshift', 'cp1', undefined)),
-      'oc debug node/cp1 -- chroot /host tar -C /var/lib/etcd -cz --exclude=*.tmp member/snap member/wal > member.tgz',
+      'if exist member.tgz (echo member.tgz already exists.& exit 1) else oc debug node/cp1 -- chroot /host tar -C /var/lib/etcd -cz --exclude=*.tmp member/snap member/wal > member.tgz',
     );
   });
 
