@@ -4,20 +4,28 @@ import { join } from 'node:path';
 import { findCacheFolder, loadBundle } from '#cli/codeCache';
 import { examples, programHelp } from '#cli/help';
 import type * as Program from '#cli/program';
+import { writeStandardOutput } from '#cli/standardOutput';
 import { version } from '#package.json';
 
 const words = process.argv.slice(2);
 const only = words.length > 1 ? undefined : (words[0] ?? 'help');
 
-const print = (text: string) => process.stdout.on('error', () => undefined).write(text);
-
 // These two answers do not wait for the rest of the program to load.
 if (only === '--version' || only === '-V') {
-  print(`${version}\n`);
+  void print(`${version}\n`);
 } else if (only === '--help' || only === '-h' || only === 'help') {
-  print(programHelp());
+  void print(programHelp());
 } else {
   void runCommand();
+}
+
+async function print(text: string): Promise<void> {
+  process.stdout.on('error', () => undefined);
+  const error = await writeStandardOutput(text);
+  if (error && error.code !== 'EPIPE') {
+    process.stderr.write(`The output cannot be written (${error.code}).\n`);
+    process.exitCode = 2;
+  }
 }
 
 async function runCommand(): Promise<void> {

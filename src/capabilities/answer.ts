@@ -10,7 +10,6 @@ interface AnswerParts<Input, Result> {
   readonly result: Result;
   readonly gaps: readonly string[];
   readonly notes: readonly string[];
-  readonly isDigestSkipped: boolean;
   readonly medium: Medium;
   readonly conceal: Concealer | undefined;
 }
@@ -76,8 +75,8 @@ export class Answer<Input = unknown, Result = unknown, Own extends Button = neve
 
   /** The fields for what the data does not cover, because scripts do not read the error stream. */
   private get limits(): object {
-    const { gaps, isDigestSkipped } = this.parts;
-    return { incomplete: gaps.length > 0 ? gaps : undefined, isDigestSkipped: isDigestSkipped || undefined };
+    const { gaps } = this.parts;
+    return { incomplete: gaps.length > 0 ? gaps : undefined };
   }
 }
 

@@ -15,6 +15,7 @@ import type { Completeness } from './completeness';
 import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/shared/atRestValues';
 import type { NodeAccess } from './nodeAccess';
+import type { OutputKind } from './outputFile';
 import type { Named, NameOptions } from './search/shared/resolveName';
 import type { ClusterSource, FileSource, SnapshotSource, Source, SurvivingFiles } from './source';
 import type { SourceGap } from './sourceGaps';
@@ -156,10 +157,6 @@ export interface Capability<
   readonly succeedsWithGaps?: boolean;
   /** The gaps of a source that cannot affect its answer. With any other, the command line ends with 1. */
   readonly ignoredGaps?: readonly SourceGap[];
-  /** True if the command line does not compare a large snapshot with its digest for it, and says so. */
-  readonly skipsDigest?: boolean;
-  /** The streams for which it is compared nevertheless, because they have no field that could say that it was not. */
-  readonly checkedStreams?: readonly string[];
   /**
    * True if its answer refers to its file, which therefore cannot be the temporary copy of a pipe or of a remote file.
    */
@@ -168,7 +165,7 @@ export interface Capability<
   readonly forDataDirectories?: 'diagnose';
   /** The capability that answers instead on the command line, if `--ssh` reaches the nodes but no member. */
   readonly forUnreachedNodes?: 'diagnose';
-  /** True if its files can also be text files of keys, in the format that its input field `format` states. */
+  /** True if its files can also be text files of keys, as its `dumpFields` describe them. */
   readonly readsDumps?: boolean;
   /** True if its key can also be a type of objects, such as `svc`. */
   readonly takesDirectory?: boolean;
@@ -183,6 +180,8 @@ export interface Capability<
   readonly formats?: readonly DataFormat<Result>[] | undefined;
   /** Output that is written while it is read, instead of a result, by the name of its format. */
   readonly streams?: Readonly<Record<string, Stream<Sources[Needs], Input>>>;
+  /** Returns what a stream writes to a file. Without an answer, it is a report or a list. */
+  kindOfStream?(name: string, input: Input): OutputKind | undefined;
   /** The stream that a terminal prints instead of the report, unless the user chooses. */
   readonly preferredStream?: string;
 }

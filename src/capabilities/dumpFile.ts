@@ -1,42 +1,55 @@
 /** Reads the text files of keys that `import` and `diff` take. */
+import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { EtcdscopeError, isEtcdscopeError } from '#core/base/errors';
+import { fullPath, readFileStart, readRegularFile, withFilePurpose } from '#core/base/regularFile';
 import { findUtf16, toUtf8 } from '#core/base/textFile';
-import { type DumpFormat, dumpFormats, type KeyDump } from '#core/inspection/keyDump';
+import { type DumpOptions, dumpFormats, type KeyDump, maxDumpBytes } from '#core/inspection/keyDump';
 import { fileFormatOf } from '#core/snapshot/fileFormat';
-import { field } from './capability';
+import { field, inTerminal } from './capability';
 
-/** Bytes. All keys of a file are in memory until they are written. */
-export const maxDumpBytes = 256 * 1024 * 1024;
-
-export const dumpFormatField = () =>
-  field.choice(
+/** The input fields for `DumpOptions`. */
+export const dumpFields = () => ({
+  format: field.choice(
     l10n.t(
       'The format of a file of keys, if it is not recognized: jsonl of an export, the JSON of etcdctl, or a flat map in JSON or YAML.',
     ),
     ...dumpFormats,
-  );
+  ),
+  partial: inTerminal(field.flag(l10n.t('Accepts an export that lacks lines, such as one that you have filtered.'))),
+});
 
 export interface DumpFile extends KeyDump {
   /** What makes its keys doubtful, as sentences. */
   readonly warnings: readonly string[];
 }
 
+/** @throws EtcdscopeError `file.unreadable`, and as {@link readDump}. */
+export async function readDumpFile(path: string, options: DumpOptions = {}): Promise<DumpFile> {
+  if ((await stat(fullPath(path)).catch(() => undefined))?.isDirectory()) {
+    throw new EtcdscopeError('dump.unsupported', { path, format: 'folder' });
+  }
+  const { checkDumpStart, dumpStartBytes } = await loadParser();
+  const { start, size } = await readFileStart(path, dumpStartBytes);
+  const utf16 = findUtf16(start);
+  try {
+    checkDumpStart(new TextDecoder(utf16).decode(start), utf16 ? size / 2 : size, options.format);
+  } catch (error) {
+    throw describeFile(error, start, path);
+  }
+  return readDump(await withFilePurpose('keys', readRegularFile(path, maxDumpBytes)), path, options);
+}
+
 /**
  * @param path For errors. Undefined for the standard input.
  * @throws EtcdscopeError as `parseDump` does, with the fact `path`.
  */
-export async function readDump(bytes: Buffer, path: string | undefined, format?: DumpFormat): Promise<DumpFile> {
-  // This loads the parser of YAML.
-  const { parseDump } = await import('#core/inspection/parseDump');
+export async function readDump(bytes: Buffer, path: string | undefined, options: DumpOptions): Promise<DumpFile> {
+  const { parseDump } = await loadParser();
   const text = toUtf8(bytes);
-  const dump = await parseDump(text, format).catch((error: unknown) => {
-    if (!isEtcdscopeError(error)) {
-      throw error;
-    }
-    const binaryFormat = error.facts.format === 'binary' ? nameBinaryFormat(bytes) : undefined;
-    throw new EtcdscopeError(error.code, { ...error.facts, ...(binaryFormat && { format: binaryFormat }), path });
+  const dump = await parseDump(text, options).catch((error: unknown) => {
+    throw describeFile(error, bytes, path);
   });
   const warnings = presentItems([
     dump.isIncomplete && l10n.t('This file is incomplete: it says that it lacks keys.'),
@@ -48,6 +61,18 @@ export async function readDump(bytes: Buffer, path: string | undefined, format?:
       ),
   ]);
   return { ...dump, warnings };
+}
+
+/** This loads the parser of YAML. */
+const loadParser = () => import('#core/inspection/parseDump');
+
+/** Adds the path to an error of the parser, and the format of a file that is not text. */
+function describeFile(error: unknown, start: Uint8Array, path: string | undefined): unknown {
+  if (!isEtcdscopeError(error)) {
+    return error;
+  }
+  const binaryFormat = error.facts.format === 'binary' ? nameBinaryFormat(start) : undefined;
+  return new EtcdscopeError(error.code, { ...error.facts, ...(binaryFormat && { format: binaryFormat }), path });
 }
 
 function nameBinaryFormat(bytes: Uint8Array): string | undefined {

@@ -72,12 +72,13 @@ export interface PreparedRun<Input, Result, Own extends Button> {
   readonly named: Named | undefined;
   answer(): Promise<Answer<Input, Result, Own>>;
   /**
-   * Passes one of the `streams` of the capability to `write`, which must read it to its end. Returns the gaps.
+   * Passes one of the `streams` of the capability to `write`, which must read it to its end. Returns the gaps,
+   * which `write` can also ask for after the end.
    * @throws Error if the capability has no such stream.
    */
   stream(
     name: string,
-    write: (chunks: AsyncIterable<string | Uint8Array>) => Promise<void>,
+    write: (chunks: AsyncIterable<string | Uint8Array>, findGaps: () => Promise<readonly string[]>) => Promise<void>,
   ): Promise<readonly string[]>;
 }
 
@@ -153,16 +154,15 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
         result = await run();
       }
       const gaps = await collectGaps();
-      const isDigestSkipped = source?.kind === 'snapshot' && source.integrity.isDigestSkipped === true;
       const { conceal } = context;
-      return new Answer(capability, { input, result, gaps, notes, isDigestSkipped, medium: host.medium, conceal });
+      return new Answer(capability, { input, result, gaps, notes, medium: host.medium, conceal });
     },
     stream: async (name, write) => {
       const stream = capability.streams?.[name];
       if (!stream) {
         throw new Error(`There is no stream ${name}.`);
       }
-      await guarded(() => write(stream(needed, input, context)));
+      await guarded(() => write(stream(needed, input, context), collectGaps));
       return collectGaps();
     },
   };

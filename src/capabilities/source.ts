@@ -92,8 +92,6 @@ export interface SnapshotIntegrity {
    */
   readonly checked?: Promise<void>;
   readonly corruption?: Corruption | undefined;
-  /** True if the file was not compared with its digest, so that `corruption` can be missing. */
-  readonly isDigestSkipped?: boolean;
   readonly change?: FileChange | undefined;
 }
 

@@ -16,8 +16,6 @@ export interface SourceFacts {
   readonly isKine?: true;
   /** True for a text file of keys, whose revision means nothing. */
   readonly isDump?: true;
-  /** True if the snapshot was read without checking its digest. */
-  readonly isDigestSkipped?: true;
   /** True if it was read from one member, without a quorum. */
   readonly mayBeStale?: true;
 }
@@ -34,7 +32,6 @@ export function sourceFacts(source: Source, revision: bigint): SourceFacts {
     ...(source.store?.mayBeStale && { mayBeStale: true }),
     ...(source.dump && { isDump: true }),
     ...(isOfKine(source) && { isKine: true }),
-    ...(source.kind === 'snapshot' && source.integrity.isDigestSkipped && { isDigestSkipped: true }),
   };
 }
 
@@ -47,16 +44,10 @@ export function sourceHeader({
   name,
   revision,
   gap,
-  isDigestSkipped,
   mayBeStale,
 }: SourceFacts): Pick<ReportView, 'facts' | 'notice' | 'actions'> {
   return {
-    facts: presentItems([
-      name,
-      l10n.t('revision {0}', numberText(revision)),
-      isDigestSkipped && l10n.t('digest not checked'),
-      mayBeStale && l10n.t('possibly stale'),
-    ]),
+    facts: presentItems([name, l10n.t('revision {0}', numberText(revision)), mayBeStale && l10n.t('possibly stale')]),
     ...(gap && { notice: [gapText(gap)] }),
     actions: [],
   };

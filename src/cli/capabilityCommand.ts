@@ -4,8 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { access, constants } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import type { Answer } from '#capabilities/answer';
 import type { AnyCapability, InputField, Sources } from '#capabilities/capability';
@@ -13,18 +12,17 @@ import type { ClusterChange } from '#capabilities/clusterChange';
 import { optionName } from '#capabilities/commandText';
 import { capabilities } from '#capabilities/index';
 import { maxLimit } from '#capabilities/listed';
+import type { OutputFile } from '#capabilities/outputFile';
 import { type Opened, prepareRun } from '#capabilities/runCapability';
 import type { Source } from '#capabilities/source';
 import { bytesFromText } from '#core/base/bytes';
 import { hasCode, isEtcdscopeError } from '#core/base/errors';
-import { replacePrivateFile } from '#core/base/partialFiles';
 import { withProtectedOutputs } from '#core/base/protectedOutputs';
 import { isRemoteOrPipe, stdinPath } from '#core/base/remotePath';
 import { dumpFormats } from '#core/inspection/keyDump';
 import { tryParseJson } from '#core/kubernetes/json';
 import { writeYaml } from '#core/kubernetes/writeYaml';
 import type { Button } from '#report/buttons';
-import { notWrittenSentence } from '#report/notWrittenSentence';
 import { verdictsOf } from '#report/reportView';
 import type { Level } from '#report/verdict';
 import { htmlOfReport } from '#report/writers/reportHtml';
@@ -35,6 +33,7 @@ import { applyChange, reportInterrupted } from './applyInTerminal';
 import { checkOutputs } from './checkOutputs';
 import { refuseConvertedArguments } from './convertedArguments';
 import { areDataDirectories, collectDiagnostics, openNamedNodes } from './diagnostics';
+import { replaceOldReport } from './failedOutput';
 import { openNamedBackups } from './namedBackups';
 import { clusterOfOptions } from './openedSources';
 import { printPreviousValues } from './previousValues';
@@ -143,27 +142,9 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
   command.action(async () => {
     const given = command.opts();
     const options: Options = { ...given, output: given.writeOut ?? given.output };
-    refuseUnusedOutputOptions(command, capability, options.output ?? '');
-    session.isJson = ['json', 'jsonl', 'record', 'etcdctl-json'].includes(options.output ?? '');
-    if (options.prevKv && options.output !== 'table') {
-      throw new UsageError('--prev-kv prints text, so it cannot be combined with a different format.');
-    }
-    if (
-      (naming || takesList || given.file) &&
-      command.args.some(word => word !== word.trim() || word === '') &&
-      (command.args.length > 1 || given.namespace || given.allNamespaces)
-    ) {
-      throw new UsageError('A part of the name is empty. Check the variables in the command.');
-    }
-    const [first = ''] = command.args;
-    if (compares && command.args.length > 1) {
-      throw new UsageError('Too many arguments. Name an object with --prefix, and a later file with --snapshot.');
-    }
-    if (compares && /^[a-z]+\/[\w-]+$/.test(first) && !existsSync(first)) {
-      throw new UsageError(
-        `There is no file ${first}. For an object, use --prefix ${first}, or run etcdscope history.`,
-      );
-    }
+    // An export is JSON by default, but its errors are only if the user has asked for that.
+    const isChosen = given.writeOut !== undefined || command.getOptionValueSource('output') !== 'default';
+    session.isJson = isChosen && ['json', 'jsonl', 'record', 'etcdctl-json'].includes(options.output ?? '');
     // With a file, `put` has no second argument of its own.
     const args =
       (naming ?? (positional[0]?.[1].naming && given.file)) && command.args.length > 1
@@ -181,11 +162,24 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
         positional.map(([name, { type }], at) => [name, type === 'texts' ? args.slice(at) : args[at]]),
       ),
     };
-    refuseConvertedArguments(input.fields, values);
     const { wal = [], snapshot = [] } = hasBoth ? session.options : {};
     const files = [...(takesList ? [] : args.slice(positional.length)), ...wal, ...snapshot];
     const isJoined = args !== command.args && naming !== 'query';
-    const start = () => run(capability, { options, values, files, isJoined, session });
+    const start = async () => {
+      const { out, output: format = '', from = [], auditLog = [] } = options;
+      const inputs = [...files, ...[from].flat(), ...auditLog];
+      const outFile = await checkOutputs(capability, { options: session.options, values, files: inputs, out, format });
+      const invocation = { options, values, files, isJoined, session, outFile };
+      try {
+        refuseUnusedOutputOptions(command, capability, format);
+        checkArguments(capability, command, options);
+        refuseConvertedArguments(input.fields, values);
+        return await run(capability, invocation);
+      } catch (error) {
+        await recordFailure(capability, error, invocation);
+        throw error;
+      }
+    };
     // The protection slows down every promise in Node 20, so a command without an output file does not get it.
     const hasOutputs = capability.effect === 'writesFile' || options.out !== undefined;
     session.exitCode = hasOutputs ? await withProtectedOutputs(start) : await start();
@@ -200,6 +194,30 @@ function refuseUnusedOutputOptions(command: Command, { streams }: AnyCapability,
   }
   if (failOn === 'warning' && streams?.[format]) {
     throw new UsageError(`--fail-on judges a report, and -o ${format} prints none. Add -o table.`);
+  }
+}
+
+/** @throws UsageError for arguments that commander accepts, but that cannot be meant. */
+function checkArguments({ input }: AnyCapability, { args }: Command, options: Options): void {
+  const positional = Object.values(input.fields).filter(({ isArgument }) => isArgument);
+  const takesName = positional.length === 1 && positional[0]?.naming !== undefined;
+  const compares = positional[0]?.type === 'source';
+  if (options.prevKv && options.output !== 'table') {
+    throw new UsageError('--prev-kv prints text, so it cannot be combined with a different format.');
+  }
+  if (
+    (takesName || positional.at(-1)?.type === 'texts' || options.file) &&
+    args.some(word => word !== word.trim() || word === '') &&
+    (args.length > 1 || options.namespace || options.allNamespaces)
+  ) {
+    throw new UsageError('A part of the name is empty. Check the variables in the command.');
+  }
+  const [first = ''] = args;
+  if (compares && args.length > 1) {
+    throw new UsageError('Too many arguments. Name an object with --prefix, and a later file with --snapshot.');
+  }
+  if (compares && /^[a-z]+\/[\w-]+$/.test(first) && !existsSync(first)) {
+    throw new UsageError(`There is no file ${first}. For an object, use --prefix ${first}, or run etcdscope history.`);
   }
 }
 
@@ -284,14 +302,19 @@ interface Invocation {
   /** True if the name was given as several arguments. */
   readonly isJoined: boolean;
   readonly session: Session;
+  /** The file of `--out`. */
+  readonly outFile: OutputFile | undefined;
 }
 
 /** Opens what the capability needs, runs it, and prints its answer. Returns the exit code. */
 async function run(capability: AnyCapability, invocation: Invocation): Promise<number> {
-  const { options, values, files, session } = invocation;
+  const { values, files, session } = invocation;
   const input = inputFrom(capability, values);
   if (capability.readsDumps) {
-    session.sources.dumps = { format: dumpFormats.find(format => format === input.format) };
+    session.sources.dumps = {
+      format: dumpFormats.find(format => format === input.format),
+      partial: input.partial === true,
+    };
   }
   if (permitsStaleReads(session) && (capability.needs !== 'keyspace' || capability.effect !== 'reads')) {
     throw new UsageError('--consistency s is only for commands that read keys, such as get, list and export.');
@@ -304,7 +327,6 @@ async function run(capability: AnyCapability, invocation: Invocation): Promise<n
     return exitCodes.good;
   }
   await checkFiles(invocation);
-  await checkOutputs(capability, { options: session.options, values, files, out: options.out });
   await session.cleanUp();
   if (capability.needs === 'nodes') {
     return runOnNodes(capability, input, invocation);
@@ -385,9 +407,6 @@ async function openSource(capability: AnyCapability, { options, files, session }
     source.store.permitStaleReads();
     terminal.warn('Possibly stale: this is read from one member, without a quorum.');
   }
-  if (source.kind === 'snapshot' && source.integrity.isDigestSkipped) {
-    terminal.warn('The digest of the snapshot was not checked. To check it, run: etcdscope snapshot status FILE');
-  }
   if (effect === 'changes' && source.store) {
     // If the cluster cannot be read, the capability reports that.
     await reportInterrupted(source.store, session, !options.yes || session.options.dryRun === true).catch(
@@ -398,9 +417,6 @@ async function openSource(capability: AnyCapability, { options, files, session }
 }
 
 function chooseDigestTiming(capability: AnyCapability, output: string): DigestTiming {
-  if (capability.skipsDigest && !capability.checkedStreams?.includes(output)) {
-    return 'never';
-  }
   // A report can be made again if the file turns out to be corrupted. What was printed or written cannot.
   const isReport = capability.effect === 'reads' && capability.needs === 'keyspace' && !capability.streams?.[output];
   return isReport ? 'beside' : 'first';
@@ -413,9 +429,8 @@ function permitsStaleReads({ options }: Session): boolean {
 /** With `--dry-run`, it runs without its file, and says what it would write. */
 async function runOnSurvivingFiles(capability: AnyCapability, invocation: Invocation): Promise<number> {
   const { options, values, session } = invocation;
-  const { from: files = [], out } = options;
+  const { from: files = [] } = options;
   await checkFiles(invocation);
-  await checkOutputs(capability, { options: session.options, values, files, out });
   await session.cleanUp();
   const input = inputFrom(capability, { ...values, ...(session.options.dryRun && { file: undefined }) });
   const { snapshot = [], wal = [] } = session.options;
@@ -446,8 +461,8 @@ async function answer(
   }
   if (capability.streams?.[output]) {
     let isEmpty = false;
-    const gaps = await prepared.stream(output, async chunks => {
-      isEmpty = await deliver(chunks, invocation);
+    const gaps = await prepared.stream(output, async (chunks, findGaps) => {
+      isEmpty = await deliver(chunks, invocation, findGaps);
     });
     gaps.forEach(session.terminal.warn);
     const isIncomplete = gaps.length > 0 && !capability.succeedsWithGaps;
@@ -496,10 +511,11 @@ async function printAnswer(
   } catch (error) {
     // A failed check takes precedence over a failed write. A pipeline can ignore or retry a command that ends with an
     // error, and would miss the check.
-    if (!isFailed || !(error instanceof UsageError)) {
+    if (!isFailed || !hasCode(error, 'file.unwritable')) {
       throw error;
     }
-    terminal.warn(error.message);
+    await recordFailure(capability, error, invocation);
+    terminal.warn((await session.describeFailure(error)).message);
   }
   // A report on the screen has shown them already. If the exit code does not say it, a script must still learn it.
   if (!isOnScreen || (capability.succeedsWithGaps && !terminal.hasOneScreen)) {
@@ -509,23 +525,29 @@ async function printAnswer(
 }
 
 /** Checks the files that the options name before a cluster is contacted, because a run can take long. */
-async function checkFiles({ options: { out }, session }: Invocation): Promise<void> {
-  const { encryptionConfiguration, dryRun } = session.options;
-  if (out !== undefined && !dryRun) {
-    await access(dirname(out), constants.W_OK).catch((error: unknown) => {
-      throw new UsageError(notWrittenSentence(out, error));
-    });
-  }
+async function checkFiles({ session }: Invocation): Promise<void> {
+  const { encryptionConfiguration } = session.options;
   if (encryptionConfiguration !== undefined) {
     const { readKeyFile } = await import('#capabilities/encryption/shared/index');
     await readKeyFile(resolve(encryptionConfiguration));
   }
 }
 
+async function recordFailure(
+  capability: AnyCapability,
+  error: unknown,
+  { outFile, options, session }: Invocation,
+): Promise<void> {
+  if (outFile && !session.options.dryRun) {
+    await replaceOldReport(outFile, capability, options.output ?? '', await session.describeFailure(error));
+  }
+}
+
 /** Writes output to the terminal, or to the file of `--out`. Returns true if there was none. */
 async function deliver(
   chunks: AsyncIterable<string | Uint8Array> | Iterable<string>,
-  { options: { out }, session: { terminal, options } }: Invocation,
+  { outFile, session: { terminal, options } }: Invocation,
+  findGaps?: () => Promise<readonly string[]>,
 ): Promise<boolean> {
   let isEmpty = true;
   async function* bytes() {
@@ -534,20 +556,14 @@ async function deliver(
       yield typeof chunk === 'string' ? bytesFromText(chunk) : chunk;
     }
   }
-  if (out === undefined || options.dryRun) {
+  if (!outFile || options.dryRun) {
     for await (const chunk of bytes()) {
-      if (out === undefined) {
+      if (!outFile) {
         await terminal.write(chunk);
       }
     }
     return isEmpty;
   }
-  try {
-    await replacePrivateFile(resolve(out), bytes());
-  } catch (error) {
-    throw (error as NodeJS.ErrnoException).syscall === undefined
-      ? error
-      : new UsageError(notWrittenSentence(out, error));
-  }
+  await outFile.write(bytes(), findGaps);
   return isEmpty;
 }

@@ -1,47 +1,55 @@
 /** Keeps a command from replacing a file that it reads, such as the only backup. */
 
-import { realpath, stat } from 'node:fs/promises';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+import { fstatSync } from 'node:fs';
+import { access, constants, realpath, stat } from 'node:fs/promises';
+import { basename, delimiter, dirname, join, resolve, sep } from 'node:path';
 import type { AnyCapability } from '#capabilities/capability';
+import { asUnwritable, OutputFile } from '#capabilities/outputFile';
 import { presentItems } from '#core/base/collections';
 import { checkReplaceable } from '#core/base/partialFiles';
-import { declareOutput } from '#core/base/protectedOutputs';
+import { declareOutput, recordOpened } from '#core/base/protectedOutputs';
 import { fullPath } from '#core/base/regularFile';
 import { shortened } from '#report/messageText';
-import { notWrittenSentence } from '#report/notWrittenSentence';
 import type { SettingsFile } from '#sources/settings/userSettings';
 import { readSettings, type SourceOptions } from './sourceOptions';
 import { UsageError } from './terminal';
 
 /** What a command line names. */
 export interface NamedFiles {
-  readonly options: SourceOptions;
+  readonly options: SourceOptions & { readonly dryRun?: boolean };
   /** The parsed arguments and options of the capability. */
   readonly values: Readonly<Record<string, unknown>>;
-  /** The files after its arguments. */
+  /** The files after its arguments, and those of options that are no input fields. */
   readonly files: readonly string[];
   readonly out: string | undefined;
+  /** The value of `--output`. */
+  readonly format: string;
 }
 
 /**
  * Checks the files that a command writes: that of `--out`, and those of a capability whose effect is `writesFile`.
- * @throws UsageError if one of them is not a regular file, is written twice, or is read by the command.
+ * @returns the file of `--out`.
+ * @throws UsageError if one of them is written twice, or is read by the command; EtcdscopeError `file.unwritable` if
+ * it is not a regular file, or is of a different kind.
  */
 export async function checkOutputs(
-  { effect, input }: AnyCapability,
-  { options, values, files, out }: NamedFiles,
-): Promise<void> {
+  { effect, input, streams, kindOfStream }: AnyCapability,
+  { options, values, files, out, format }: NamedFiles,
+): Promise<OutputFile | undefined> {
   const ofType = (type: string) =>
     Object.entries(input.fields).flatMap(
       ([name, field]) => (field.type === type ? (values[name] ?? []) : []) as string[],
     );
   const { snapshot = [], wal = [], cacert, cert, key, encryptionConfiguration, settings } = options;
-  const { ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY } = process.env;
+  const { ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, KUBECONFIG = '' } = process.env;
   const single = [cacert, cert, key, encryptionConfiguration, settings, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY];
   const isWriting = effect === 'writesFile';
   const written = presentItems([...(isWriting ? ofType('file') : []), out]);
   if (written.length === 0) {
-    return;
+    return undefined;
+  }
+  if (out !== undefined && !options.dryRun) {
+    await access(dirname(out), constants.W_OK).catch(error => Promise.reject(asUnwritable(out, error)));
   }
   // If the settings cannot be read, opening the source reports that.
   const ofSettings = (await readSettings(options).catch(() => undefined))?.files.flatMap(pathsIn) ?? [];
@@ -51,21 +59,19 @@ export async function checkOutputs(
     ...snapshot,
     ...wal,
     ...single,
+    ...KUBECONFIG.split(delimiter),
     ...ofType('source'),
     ...(isWriting ? [] : ofType('file')),
   ];
   const used = await Promise.all(read.flatMap(path => (path ? realPath(path) : [])));
+  const kindOfOut = (streams?.[format] && kindOfStream?.(format, values)) ?? 'report';
+  let outFile: OutputFile | undefined;
   for (const path of written) {
-    await checkReplaceable(resolve(path)).catch((error: unknown) => {
-      throw new UsageError(notWrittenSentence(path, error));
-    });
+    await checkReplaceable(resolve(path)).catch(error => Promise.reject(asUnwritable(path, error)));
     const real = await realPath(path);
     // A new file in a data directory replaces nothing.
     const existing = await stat(real).catch(() => undefined);
     const exists = existing !== undefined;
-    if (exists) {
-      declareOutput(existing);
-    }
     if (exists && [real, resolve(path)].some(each => memberFile.test(each))) {
       throw new UsageError(
         `Nothing was written: ${shortened(path)} is a file of an etcd member. Choose a different name.`,
@@ -75,7 +81,16 @@ export async function checkOutputs(
       throw new UsageError(`Nothing was written: the command itself uses ${shortened(path)}. Choose a different name.`);
     }
     used.push(real);
+    const file = await OutputFile.prepare(resolve(path), path === out ? kindOfOut : 'snapshot');
+    outFile = path === out ? file : undefined;
+    // This comes last, because recognizing the file has opened it.
+    if (exists) {
+      declareOutput(existing);
+    }
   }
+  // The shell can have opened one of them as the standard input.
+  recordOpened(fstatSync(0));
+  return outFile;
 }
 
 /** The database and the log of a member. A command that names one of its folders reads them all, also through links. */

@@ -8,7 +8,7 @@ import { getOrCreate } from '#core/base/collections';
 import { EtcdscopeError, hasCode, throwUnless } from '#core/base/errors';
 import { isRemoteOrPipe, stdinPath } from '#core/base/remotePath';
 import { stateFolder } from '#core/base/stateRecords';
-import type { DumpFormat } from '#core/inspection/keyDump';
+import type { DumpOptions } from '#core/inspection/keyDump';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { KnownConnection } from '#report/errors/knownConnections';
 import { describeDoubt, describeUncompared, describeUnknownId } from '#report/protectionTexts';
@@ -66,7 +66,7 @@ export class OpenedSources {
   /** The connections that error messages can name. */
   all: readonly KnownConnection[] = [];
   /** Set if the command also reads text files of keys. */
-  dumps: { readonly format: DumpFormat | undefined } | undefined;
+  dumps: DumpOptions | undefined;
   private readonly closers = new Set<() => Promise<void>>();
   private readonly copies = new Map<string, Promise<TemporaryFolder>>();
   private count = 0;
@@ -171,7 +171,7 @@ export class OpenedSources {
     const local = await this.localPath(name);
     const opening =
       this.dumps && paths.length === 1 && (await looksLikeDump(local))
-        ? openDump(local, this.dumps.format)
+        ? openDump(local, this.dumps)
         : openFileSource(local, {
             signal: this.signal,
             digest,

@@ -63,7 +63,11 @@ function createProgram(session: Session): Program {
     .exitOverride()
     .helpCommand(false)
     .configureHelp({ formatHelp, subcommandTerm: command => command.name() })
-    .configureOutput({ outputError: () => undefined, getOutHelpWidth: () => terminal.text.columns ?? 80 })
+    .configureOutput({
+      writeOut: text => void terminal.print(text),
+      outputError: () => undefined,
+      getOutHelpWidth: () => terminal.text.columns ?? 80,
+    })
     .option('--endpoints <urls>', 'The members to connect to, with commas. Default: 127.0.0.1:2379', addToList)
     .option('-d, --discovery-srv <domain>', 'A domain whose SRV records name the members.')
     .option('--metrics-endpoints <urls>', 'Their --listen-metrics-urls, if the usual ports serve no metrics.')

@@ -45,6 +45,11 @@ const hints: { readonly [Code in ErrorCode]?: string } = {
   'encryption.locked': 'Use --encryption-configuration, or -o raw for the stored bytes.',
 };
 
+export interface Failure {
+  readonly code: ErrorCode | 'usage' | 'internal';
+  readonly message: string;
+}
+
 /** One run of the program: its streams, what it has opened, and how it ends. */
 export class Session {
   private readonly controller = new AbortController();
@@ -141,6 +146,12 @@ export class Session {
     if (hasCode(error, 'cancelled') && this.terminal.isClosed) {
       return;
     }
+    const failure = await this.describeFailure(error);
+    this.warnAbout(failure);
+    this.exitCode = chooseExitCode(failure.code);
+  }
+
+  async describeFailure(error: unknown): Promise<Failure> {
     const code = classifyError(error);
     const all = this.opened?.all ?? [];
     // These errors have no endpoint by which they could name their source.
@@ -152,8 +163,7 @@ export class Session {
     const { plainSentence } = await import('#report/errors/plainSentence');
     const sentence = isUsageError(error) ? error.message : plainSentence(named, { all });
     const message = [sentence, describeProxy(error), this.chooseHint(error)].filter(Boolean).join(' ');
-    this.terminal.warn(this.isJson ? JSON.stringify({ error: { code, message } }) : message);
-    this.exitCode = chooseExitCode(code);
+    return { code, message };
   }
 
   /** Closes everything, and sets the exit code of the process. */
@@ -165,10 +175,14 @@ export class Session {
     }
     await this.opened?.close();
     if (terminal.failure) {
-      terminal.warn(`The output cannot be written (${terminal.failure.code}).`);
+      this.warnAbout({ code: 'file.unwritable', message: `The output cannot be written (${terminal.failure.code}).` });
     }
     // Once a change has begun, the exit code is about the change.
     process.exitCode = terminal.failure && !this.isChanging ? exitCodes.error : this.exitCode;
+  }
+
+  private warnAbout(error: Failure): void {
+    this.terminal.warn(this.isJson ? JSON.stringify({ error }) : error.message);
   }
 
   private chooseHint(error: unknown): string | undefined {
@@ -200,7 +214,7 @@ export class Session {
   }
 }
 
-function classifyError(error: unknown): ErrorCode | 'usage' | 'internal' {
+function classifyError(error: unknown): Failure['code'] {
   if (isEtcdscopeError(error)) {
     return error.code;
   }
@@ -228,7 +242,7 @@ function describeProxy(error: unknown): string | undefined {
     : undefined;
 }
 
-function chooseExitCode(code: ErrorCode | 'usage' | 'internal'): number {
+function chooseExitCode(code: Failure['code']): number {
   if (code === 'key.notFound') {
     return exitCodes.failed;
   }

@@ -1,9 +1,12 @@
 /** The standard streams of a command: results go to the output, everything else to the error stream. */
-import { writeSync } from 'node:fs';
+import { fstatSync, writeSync } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
 import { isatty } from 'node:tty';
 import { EtcdscopeError, throwIfAborted } from '#core/base/errors';
+import { checkFileSize } from '#core/base/regularFile';
+import { stdinPath } from '#core/base/remotePath';
 import { type TextOptions, terminalText } from '#report/writers/reportText';
+import { writeStandardOutput } from './standardOutput';
 
 /** An error in how the command was used. Its message is shown as it is, so it must contain nothing from a cluster. */
 export class UsageError extends Error {}
@@ -47,8 +50,8 @@ export class Terminal {
   async print(chunk: string | Uint8Array): Promise<void> {
     this.clearProgress();
     if (!this.isClosed) {
-      // The stream emits its error only after this callback, and the caller must know it before it changes a cluster.
-      const error = await new Promise<Error | null | undefined>(resolve => process.stdout.write(chunk, resolve));
+      // The stream emits its error only later, and the caller must know it before it changes a cluster.
+      const error = await writeStandardOutput(chunk);
       if (error) {
         this.close(error);
       }
@@ -94,18 +97,18 @@ export class Terminal {
 
   /**
    * Returns the standard input; undefined if it is a terminal, or is empty.
-   * @throws UsageError if it is too long; `cancelled`.
+   * @throws EtcdscopeError `file.unreadable` if it is too long; `cancelled`.
    */
   async readPipe(maxBytes: number, signal: AbortSignal): Promise<Buffer | undefined> {
+    // A redirected file has a size before it is read.
+    checkFileSize(stdinPath, fstatSync(0).size, maxBytes);
     const { stdin } = process;
     const chunks: Buffer[] = [];
     let length = 0;
     try {
       for await (const chunk of stdin.isTTY || stdin.readableEnded ? [] : addAbortSignal(signal, stdin)) {
         length += chunk.length;
-        if (length > maxBytes) {
-          throw new UsageError(`The input is larger than ${Math.floor(maxBytes / 1024 ** 2)} MiB.`);
-        }
+        checkFileSize(stdinPath, length, maxBytes);
         chunks.push(chunk);
       }
     } catch (error) {

@@ -1,9 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { shortened } from './messageText';
 
-/** Explains why a file or a folder that the user has chosen was not written, from the error of Node.js. */
+/**
+ * Explains why a file or a folder that the user has chosen was not written.
+ * @param error That of Node.js, or the reason of `file.unwritable` as `code`, with its fact `found`.
+ */
 export function notWrittenSentence(path: string, error: unknown): string {
-  const { code = '' } = error as NodeJS.ErrnoException;
+  const { code = '', found } = error as { readonly code?: string; readonly found?: string };
   const name = shortened(path);
   switch (code) {
     case 'EACCES':
@@ -27,8 +30,41 @@ export function notWrittenSentence(path: string, error: unknown): string {
       return l10n.t('{name} is a link, a device or a folder, and was not replaced. Choose a different name.', { name });
     case 'ETXTBSY':
       return l10n.t('Nothing was written: the command itself uses {name}. Choose a different name.', { name });
+    case 'EFBIG':
+      return l10n.t('{name} would be larger than a file on this disk may be. Choose a different disk.', { name });
+    case 'otherKind':
+      return l10n.t('Nothing was written: {name} is {kind}. Choose a different name, or delete that file first.', {
+        name,
+        kind: nameKind(found),
+      });
+    case 'incomplete':
+      return l10n.t(
+        'Nothing was written: this export is incomplete, so it does not replace {name}. To keep it, choose a different name.',
+        { name },
+      );
     default:
       return l10n.t('{name} cannot be written ({code}).', { name, code });
+  }
+}
+
+function nameKind(kind: string | undefined): string {
+  switch (kind) {
+    case 'snapshot':
+      return l10n.t('a snapshot');
+    case 'database':
+      return l10n.t('a database or its log');
+    case 'archive':
+      return l10n.t('an archive or an encrypted file');
+    case 'jsonLines':
+      return l10n.t('an export of keys in JSON Lines');
+    case 'yaml':
+      return l10n.t('an export of keys in YAML');
+    case 'script':
+      return l10n.t('an exported script');
+    case 'manifests':
+      return l10n.t('an export of manifests');
+    default:
+      return l10n.t('a different kind of file');
   }
 }
 

@@ -22,13 +22,13 @@ import { temporaryParent } from './files/temporaryFolder';
 export { looksLikeDump, looksLikeLog, openDump, withPath };
 
 /** Bytes. Nobody notices the time for the digest of such a file. */
-const maxAlwaysChecked = 32 * 1024 * 1024;
+const maxCheckedFirst = 32 * 1024 * 1024;
 
 /**
- * When the digest of a large snapshot is checked: `first` before the source is returned, `beside` while a capability
- * reads it, or `never`. The runner waits for `SnapshotIntegrity.checked`.
+ * When the digest of a large snapshot is checked: `first` before the source is returned, or `beside` while a
+ * capability reads it. The runner waits for `SnapshotIntegrity.checked`.
  */
-export type DigestTiming = 'first' | 'beside' | 'never';
+export type DigestTiming = 'first' | 'beside';
 
 /** `close` also deletes what was unpacked. */
 export type OpenedFileSource = FileSource & { close(): Promise<void> };
@@ -59,7 +59,7 @@ export async function openFileSource(
       const close = () => closeFile(opened);
       return { ...walSource(configureFile(name, file), opened.store), close };
     }
-    const opened = await openSnapshotFile(path, opening, size => digest !== 'never' && size > maxAlwaysChecked);
+    const opened = await openSnapshotFile(path, opening, size => size > maxCheckedFirst);
     const close = () => closeFile(opened);
     try {
       const integrity = await checkIntegrity(opened.store, digest, opening.signal);
@@ -99,11 +99,8 @@ async function checkIntegrity(
   timing: DigestTiming,
   signal: AbortSignal,
 ): Promise<SnapshotIntegrity> {
-  if (timing === 'first' || store.fileSize <= maxAlwaysChecked || store.isIncomplete) {
+  if (timing === 'first' || store.fileSize <= maxCheckedFirst || store.isIncomplete) {
     return { corruption: await findCorruption(store, signal) };
-  }
-  if (timing === 'never') {
-    return { isDigestSkipped: true };
   }
   const integrity: { checked: Promise<void>; corruption?: Corruption | undefined } = {
     checked: findCorruption(store, signal).then(corruption => {

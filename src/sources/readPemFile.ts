@@ -2,6 +2,7 @@ import { fstatSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { getOrCreate } from '#core/base/collections';
 import { EtcdscopeError, isEtcdscopeError } from '#core/base/errors';
+import { checkFileSize } from '#core/base/regularFile';
 import { readTextFile, toUtf8 } from '#core/base/textFile';
 import { frontEnd } from '#report/frontEnd';
 
@@ -44,9 +45,7 @@ async function readPipe(fd: number, path: string): Promise<Buffer> {
     for await (const chunk of new Socket({ fd, writable: false, signal: AbortSignal.timeout(maxPipeMilliseconds) })) {
       chunks.push(chunk);
       size += chunk.length;
-      if (size > maxBytes) {
-        throw new EtcdscopeError('file.unreadable', { path, reason: 'tooLarge' });
-      }
+      checkFileSize(path, size, maxBytes);
     }
   } catch (cause) {
     throw isEtcdscopeError(cause) ? cause : new EtcdscopeError('file.unreadable', { path, reason: 'EIO' }, { cause });

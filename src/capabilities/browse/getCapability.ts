@@ -35,8 +35,6 @@ export const getCapability: Capability<'keyspace', GetInput, ReadValue | ObjectT
   needs: 'keyspace',
   effect: 'reads',
   isNeverShortened: true,
-  skipsDigest: true,
-  checkedStreams: ['json', 'yaml', 'record', 'etcdctl-json'],
   // A key that the log has is current, and a missing one is an error.
   ignoredGaps: ['startsLate'],
   input: getInput,
@@ -57,6 +55,13 @@ export const getCapability: Capability<'keyspace', GetInput, ReadValue | ObjectT
   report: result => ('tables' in result ? objectTablesView(result) : valueView(result)),
   takesDirectory: true,
   preferredStream: 'value',
+  kindOfStream: (name, { keysOnly, countOnly, noHeaders, watch }) => {
+    const isList = countOnly || noHeaders || watch || ['wide', 'name', 'custom-columns'].includes(name);
+    if (keysOnly) {
+      return 'rawKeys';
+    }
+    return isList ? 'report' : 'value';
+  },
   streams: {
     value: printValue,
     wide: (source, input, context) => {

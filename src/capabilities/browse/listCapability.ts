@@ -73,7 +73,6 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
   needs: 'keyspace',
   effect: 'reads',
   isNeverShortened: true,
-  skipsDigest: true,
   input,
   run: async (source, input, context) => {
     const { prefix, ...level } = chooseLevel(source, input, context);

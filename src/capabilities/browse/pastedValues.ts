@@ -13,8 +13,9 @@ export async function readDumpedKeys(output: Buffer): Promise<readonly DumpedKey
   if (name === undefined) {
     return undefined;
   }
-  // Nothing is written, so a response without values needs no question.
-  const dump = await readDump(output, undefined, name.startsWith('key') ? undefined : 'etcdctl').catch(error =>
+  // Nothing is written, so neither a response without values nor a part of an export needs a question.
+  const format = name.startsWith('key') ? undefined : 'etcdctl';
+  const dump = await readDump(output, undefined, { format, partial: true }).catch(error =>
     throwUnless(error, 'dump.ambiguous', 'dump.invalid', 'dump.unsupported'),
   );
   return dump && dump.format !== 'map' ? dump.keys : undefined;

@@ -1,24 +1,25 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
 import { type KeyRange, prefixRange } from '#core/base/keyRange';
-import { replacePrivateFile } from '#core/base/partialFiles';
 import type { ShapeType } from '#core/base/shape';
 import { exportFolder } from '#core/inspection/exportFolder';
-import { type ExportFormat, type ExportOptions, exportEnd, exportKeys } from '#core/inspection/exportKeys';
+import { type ExportFormat, type ExportOptions, exportKeys } from '#core/inspection/exportKeys';
 import type { InspectionProgress } from '#core/inspection/inspect';
-import type { ExportGap } from '#core/inspection/keyDump';
+import { type ExportGap, maxDumpBytes } from '#core/inspection/keyDump';
 import { countKeys } from '#core/keyspace/countKeys';
 import type { HeldStates } from '#core/keyspace/heldStates';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { currentRevision, readKeyAtRevision } from '#core/keyspace/readKey';
 import { namespaceOfKey } from '#core/kubernetes/registryObjects';
 import { noKeysText, prefixFromInput } from '#report/keyInput';
-import { keysText, numberText } from '#report/messageText';
+import { bytesText, keysText, numberText } from '#report/messageText';
+import { describeSplitting } from '#report/tooLargeSentence';
 import { type Capability, field, inputOf, jsonFormat, type RunContext, readOptions } from '../capability';
 import { atField, namedReader, readerAt } from '../keyContent';
 import { findLeaseTimes } from '../knownLeases';
 import { knownRegistries, namespaceKeys } from '../knownRegistries';
 import { namespaceFields, prefixField } from '../nameFields';
+import { asUnwritable, OutputFile } from '../outputFile';
 import { deletionTime } from '../recovery/logActivity/deletionRequest';
 import { type Source, withHeldStates } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -32,6 +33,8 @@ type KeysInput = ShapeType<typeof keysInput> & { readonly toFile?: FileExport };
 interface ExportedKeys {
   readonly reader: KeyspaceReader;
   readonly prefixes: readonly Uint8Array[];
+  /** Present if they are all keys of one prefix. */
+  readonly wholePrefix?: Uint8Array | undefined;
 }
 
 /** An export of the rows that are selected in a window. A terminal prints a stream instead. */
@@ -60,11 +63,27 @@ class Export {
     return this.last.inspected - this.last.withoutValue - zeroByte - (this.isScript ? unknownTime : 0);
   }
 
+  /** @throws EtcdscopeError `key.notFound` with the reason `noKeys`, before the first byte. */
   async *stream(format: ExportFormat): AsyncGenerator<Uint8Array> {
     this.isScript = format === 'script';
-    yield* exportKeys(this.keys.reader, format, this.options);
-    this.report(format);
-    yield exportEnd(format, this.context.completeness?.sentences ?? []);
+    const { reader, wholePrefix } = this.keys;
+    const describeGaps = () => {
+      this.report(format);
+      return this.context.completeness?.sentences ?? [];
+    };
+    let bytes = 0;
+    for await (const chunk of exportKeys(reader, format, { ...this.options, wholePrefix, describeGaps })) {
+      bytes += chunk.length;
+      yield chunk;
+    }
+    if (format === 'jsonLines' && bytes > maxDumpBytes) {
+      const limit = l10n.t(
+        'This export has {0}, but an import reads at most {1} at once.',
+        bytesText(bytes),
+        bytesText(maxDumpBytes),
+      );
+      this.context.warn?.(`${limit} ${describeSplitting()}`);
+    }
   }
 
   async writeFolder(path: string): Promise<void> {
@@ -100,6 +119,9 @@ class Export {
     } else if (unknownTime > 0) {
       warn?.(l10n.t('Exported with a lease whose time to live is unknown: {0}.', keysText(unknownTime)));
     }
+    if (this.count === 0 && format !== 'folder') {
+      throw new EtcdscopeError('key.notFound', { reason: 'noKeys' });
+    }
     if (this.isScript) {
       warn?.(l10n.t('Run this script with bash. It cannot be imported: for that, export JSON Lines.'));
     } else if (format !== 'jsonLines') {
@@ -116,7 +138,9 @@ function streamOf(format: ExportFormat) {
     if (context.named && (await countKeys(reader, context.named.key, context)) === 0) {
       context.completeness?.omit(noKeysText(context.named.key));
     }
-    yield* new Export(source, { reader, prefixes: [prefixFromInput(input.prefix ?? '')] }, context).stream(format);
+    const prefix = prefixFromInput(input.prefix ?? '');
+    const wholePrefix = context.named?.kind === 'object' ? undefined : prefix;
+    yield* new Export(source, { reader, prefixes: [prefix], wholePrefix }, context).stream(format);
   };
 }
 
@@ -129,9 +153,10 @@ async function exportToFile(
   context.completeness?.isAbout(ranges);
   const pass = new Export(source, keys, context);
   if (format === undefined) {
-    await pass.writeFolder(path);
+    await pass.writeFolder(path).catch(error => Promise.reject(asUnwritable(path, error)));
   } else {
-    await replacePrivateFile(path, pass.stream(format));
+    const file = await OutputFile.prepare(path, format);
+    await file.write(pass.stream(format), () => context.completeness?.sentences ?? []);
   }
   return pass.count;
 }
@@ -177,6 +202,7 @@ export const exportCapability: Capability<
     sections: [],
   }),
   preferredStream: 'jsonl',
+  kindOfStream: name => (name === 'yaml' || name === 'script' ? name : 'jsonLines'),
   streams: {
     json: streamOf('jsonLines'),
     jsonl: streamOf('jsonLines'),
@@ -296,18 +322,20 @@ export const manifestsCapability: Capability<'keyspace', ManifestsInput, Manifes
     })),
   ],
   preferredStream: 'yaml',
+  kindOfStream: () => 'manifests',
   streams: {
     async *yaml(given, input, context) {
       const { source, list, withoutValue } = await readManifests(given, input, context);
       const hasSecrets = input.includeSecrets === true;
-      if (list.count === 0) {
+      const omittedSecrets = hasSecrets ? 0 : list.secrets;
+      if (omittedSecrets > 0) {
+        context.warn?.(l10n.t('Not included: Secrets ({0}).', numberText(omittedSecrets)));
+      }
+      if (list.count === omittedSecrets) {
         throw new EtcdscopeError('key.notFound', {
           reason: 'noObjects',
           omitted: omissionLines(list.omitted).join(' '),
         });
-      }
-      if (list.secrets > 0 && !hasSecrets) {
-        context.warn?.(l10n.t('Not included: Secrets ({0}).', numberText(list.secrets)));
       }
       for (const line of preparationLines(list)) {
         context.warn?.(line);

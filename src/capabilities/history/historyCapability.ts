@@ -105,7 +105,6 @@ export const historyCapability: Capability<'keyspace', HistoryInput, History> = 
   ),
   needs: 'keyspace',
   effect: 'reads',
-  skipsDigest: true,
   takesDirectory: true,
   // The answer is about the writes of a span, which it names.
   ignoredGaps: ['startsLate'],

@@ -1,18 +1,16 @@
-import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import { EtcdscopeError } from '#core/base/errors';
-import { fullPath, readRegularFile } from '#core/base/regularFile';
+import { withFilePurpose } from '#core/base/regularFile';
 import { stdinPath } from '#core/base/remotePath';
 import type { ShapeType } from '#core/base/shape';
-import type { DumpFormat } from '#core/inspection/keyDump';
+import { type DumpOptions, maxDumpBytes } from '#core/inspection/keyDump';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { nameDumpFormat } from '#report/errors/texts/dumpTexts';
 import { shortened } from '#report/messageText';
 import { argument, type Capability, field, inputOf, type RunContext, required } from '../capability';
 import { type ClusterChange, changeReport, refusedChange } from '../clusterChange';
 import { optionName } from '../commandText';
-import { type DumpFile, dumpFormatField, maxDumpBytes, readDump } from '../dumpFile';
+import { type DumpFile, dumpFields, readDump, readDumpFile } from '../dumpFile';
 import { keyWrites, type WritingTexts } from './keyWrites';
 import { overwriteLeasedField } from './runningProcesses';
 import { writableCluster } from './shared/changedCluster';
@@ -30,7 +28,7 @@ const input = inputOf({
     ),
     takesPipe: true,
   }),
-  format: dumpFormatField(),
+  ...dumpFields(),
   newLeases: field.flag(
     l10n.t('Grants a new lease for each lease that this cluster does not have, with the time to live in the file.'),
   ),
@@ -45,9 +43,9 @@ export const importCapability: Capability<'cluster', ShapeType<typeof input>, Cl
   needs: 'cluster',
   effect: 'changes',
   input,
-  run: async (source, { file, format, newLeases, ttl, ...options }, context) => {
+  run: async (source, { file, format, partial, newLeases, ttl, ...options }, context) => {
     const cluster = await writableCluster(source, context);
-    const dump = await readImportedFile(file, format, context);
+    const dump = await readImportedFile(file, { format, partial }, context);
     const seconds = ttl === undefined ? undefined : parseTimeToLive(ttl);
     const hasUnusedTime = seconds !== undefined && dump.keys.every(({ lease }) => !lease);
     const unusedText = l10n.t(
@@ -103,15 +101,12 @@ export function importTexts(path: string, { name }: ConnectionConfiguration, dum
 /** @throws EtcdscopeError `file.unreadable`, and as {@link readDump}. */
 export async function readImportedFile(
   path: string,
-  format?: DumpFormat,
+  options: DumpOptions = {},
   { readPipe }: RunContext = {},
 ): Promise<DumpFile> {
-  if (path === stdinPath) {
-    const piped = await readPipe?.(maxDumpBytes);
-    return readDump(piped ? Buffer.from(piped.buffer, piped.byteOffset, piped.length) : Buffer.of(), undefined, format);
+  if (path !== stdinPath) {
+    return readDumpFile(path, options);
   }
-  if ((await stat(fullPath(path)).catch(() => undefined))?.isDirectory()) {
-    throw new EtcdscopeError('dump.unsupported', { path, format: 'folder' });
-  }
-  return readDump(await readRegularFile(path, maxDumpBytes), path, format);
+  const piped = readPipe && (await withFilePurpose('keys', readPipe(maxDumpBytes)));
+  return readDump(piped ? Buffer.from(piped.buffer, piped.byteOffset, piped.length) : Buffer.of(), undefined, options);
 }

@@ -2,7 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import { latin1FromBytes, textFromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
-import { readRegularFile } from '#core/base/regularFile';
+import { readRegularFile, withFilePurpose } from '#core/base/regularFile';
 import { stdinPath } from '#core/base/remotePath';
 import { toUtf8 } from '#core/base/textFile';
 import { bytesFromKeyText, keyText } from '#core/keyspace/keyText';
@@ -27,7 +27,8 @@ export async function listedDeletion(
   path: string,
   { readPipe, signal }: RunContext,
 ): Promise<ClusterChange> {
-  const bytes = path === stdinPath ? await readPipe?.(maxListBytes) : await readRegularFile(path, maxListBytes);
+  const reading = path === stdinPath ? readPipe?.(maxListBytes) : readRegularFile(path, maxListBytes);
+  const bytes = reading && (await withFilePurpose('listOfKeys', reading));
   const text = textFromBytes(toUtf8(Buffer.from(bytes ?? [])));
   if (text === undefined || text.includes('\0')) {
     return refusedChange(l10n.t('Nothing was deleted: the list is not text. Create it with etcdscope list.'));

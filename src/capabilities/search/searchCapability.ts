@@ -201,7 +201,6 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   description: l10n.t('Finds keys by their names, by a text in their values, or by a field of their objects.'),
   needs: 'keyspace',
   effect: 'reads',
-  skipsDigest: true,
   input,
   run: async (source, input, context) => {
     let unsearched = allSearched;

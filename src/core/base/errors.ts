@@ -101,9 +101,11 @@ export type ErrorCode =
   // User input
   | 'configuration.invalid'
   | 'file.unreadable'
+  | 'file.unwritable'
   | 'file.noTemporaryFolder'
   | 'dump.ambiguous'
   | 'dump.invalid'
+  | 'dump.partial'
   | 'dump.unsupported'
   | 'edit.invalid'
   | 'search.badPattern'

@@ -118,15 +118,22 @@ export async function checkReplaceable(path: string): Promise<void> {
 /**
  * Writes a whole file that only its owner can read, and replaces a file with this name. If that fails, the old file is
  * as it was.
+ * @param checkWritten Gets the temporary path of the complete file, and can throw to keep the old one.
  * @throws The error of Node.js, or that of {@link checkReplaceable}.
  */
-export async function replacePrivateFile(path: string, bytes: Uint8Array | AsyncIterable<Uint8Array>): Promise<void> {
+export async function replacePrivateFile(
+  path: string,
+  bytes: Uint8Array | AsyncIterable<Uint8Array>,
+  checkWritten?: (partial: string) => Promise<void>,
+): Promise<void> {
   await checkReplaceable(path);
   const partial = partialPath(path);
   const cleanup = await removePartialFilesAtExit([partial]);
   try {
     const file = await createPrivateFile(partial);
-    await pipeline(bytes instanceof Uint8Array ? [bytes] : bytes, file.createWriteStream());
+    // A network file system can report a full disk only when the data is flushed.
+    await pipeline(bytes instanceof Uint8Array ? [bytes] : bytes, file.createWriteStream({ flush: true }));
+    await checkWritten?.(partial);
     await checkReplaceable(path);
     await rename(partial, path);
   } catch (error) {

@@ -82,23 +82,44 @@ export async function openRegularFile(path: string): Promise<OpenFile> {
 
 /**
  * Reads a whole regular file of at most `maxBytes`.
- * @throws EtcdscopeError as {@link openRegularFile}, and with the reason `tooLarge`.
+ * @throws EtcdscopeError as {@link openRegularFile}, and with the reason `tooLarge` and the fact `limit`.
  */
 export async function readRegularFile(path: string, maxBytes: number): Promise<Buffer> {
-  const { handle } = await openRegularFile(path);
+  const { handle, size } = await openRegularFile(path);
   return await naming(path, async () => {
     try {
-      // The size that the system reports is not a limit: files grow, and those in /proc have a size of 0. `end` is
+      checkFileSize(path, size, maxBytes);
+      // The size that the system reports is not enough: files grow, and those in /proc have a size of 0. `end` is
       // inclusive, so this reads one byte more than allowed.
       const bytes = await buffer(handle.createReadStream({ start: 0, end: maxBytes }));
-      if (bytes.length > maxBytes) {
-        throw new EtcdscopeError('file.unreadable', { reason: 'tooLarge' });
-      }
+      checkFileSize(path, bytes.length, maxBytes);
       return bytes;
     } finally {
       await handle.close();
     }
   });
+}
+
+/**
+ * Returns the first bytes of a regular file, and the size of the whole file.
+ * @throws EtcdscopeError as {@link openRegularFile}.
+ */
+export async function readFileStart(
+  path: string,
+  maxBytes: number,
+): Promise<{ readonly start: Buffer; readonly size: number }> {
+  const { handle, size } = await openRegularFile(path);
+  const { buffer, bytesRead } = await naming(path, () =>
+    handle.read(Buffer.alloc(maxBytes), 0, maxBytes, 0).finally(() => handle.close()),
+  );
+  return { start: buffer.subarray(0, bytesRead), size };
+}
+
+/** @throws EtcdscopeError `file.unreadable` with the reason `tooLarge` and the fact `limit`. */
+export function checkFileSize(path: string, bytes: number, maxBytes: number): void {
+  if (bytes > maxBytes) {
+    throw new EtcdscopeError('file.unreadable', { path, reason: 'tooLarge', limit: maxBytes });
+  }
 }
 
 /**
@@ -141,8 +162,8 @@ async function naming<T>(path: string, task: () => Promise<T>): Promise<T> {
   try {
     return await task();
   } catch (error) {
-    const reason = isEtcdscopeError(error) ? error.facts.reason : (error as NodeJS.ErrnoException).code;
-    throw new EtcdscopeError('file.unreadable', { path, reason }, { cause: error });
+    const facts = isEtcdscopeError(error) ? error.facts : { reason: (error as NodeJS.ErrnoException).code };
+    throw new EtcdscopeError('file.unreadable', { ...facts, path }, { cause: error });
   }
 }
 

@@ -1,7 +1,7 @@
 /** Writes keys and values to a file. */
 
-import { bytesFromText } from '../base/bytes';
 import type { KeyValue } from '../base/keyValue';
+import { visibleText } from '../base/visibleText';
 import { keyRecord, type LeaseTime } from '../keyspace/keyRecord';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
@@ -10,6 +10,7 @@ import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import { renderEntryInThread } from '../kubernetes/textThread';
 import type { InspectionReadOptions } from './inspect';
 import { readPages } from './inspect';
+import { MarkedRecords } from './internal/dumps/exportMarks';
 import { ExportScript } from './internal/dumps/exportScript';
 import { type ExportGap, exportHeaders } from './keyDump';
 
@@ -25,6 +26,10 @@ export interface ExportOptions extends InspectionReadOptions {
   readonly findLeaseTimes?: (ids: readonly bigint[]) => Promise<ReadonlyMap<bigint, LeaseTime>>;
   /** Called for each key that the file does not have completely. */
   readonly onGap?: (gap: ExportGap) => void;
+  /** Called after the last key. Returns what the export lacks, as sentences, with which the file then ends. */
+  readonly describeGaps?: () => readonly string[];
+  /** The prefix of which the export has all keys. Absent if the reader hides some, as for selected rows. */
+  readonly wholePrefix?: Uint8Array | undefined;
 }
 
 /**
@@ -40,6 +45,7 @@ export async function* exportKeys(
   const { decrypt, onProgress, onGap, findLeaseTimes } = options;
   const output = new TextBuffer();
   const script = format === 'script' ? new ExportScript(onGap) : undefined;
+  const records = new MarkedRecords(options.wholePrefix);
   output.add(script?.header ?? (format === 'yaml' ? `${exportHeaders.yaml}\n` : ''));
   // Each lease is read once, so that all of its keys have the same time.
   const times = new Map<bigint, LeaseTime | undefined>([[0n, undefined]]);
@@ -56,19 +62,24 @@ export async function* exportKeys(
       if (script) {
         output.add(script.formatWrite(keyValue, time));
       } else if (format === 'yaml') {
-        output.add(await readDocument(keyValue, reader.etcdPrefixes, decrypt));
+        output.add(`${await readDocument(keyValue, reader.etcdPrefixes, decrypt)}\n`);
       } else {
-        output.add(keyRecord(keyValue, time));
+        output.add(records.add(keyRecord(keyValue, time)));
         if (keyValue.lease !== 0n && !time) {
           onGap?.('unknownTime');
         }
       }
-      output.add('\n');
     }
     yield* output.full.splice(0);
     onProgress?.({ inspected: walked, total, withoutValue, ...(moves > 0 && { hasMoved: true }) });
   }
-  output.add(script?.footer ?? '');
+  const gaps = options.describeGaps?.() ?? [];
+  if (format === 'jsonLines') {
+    output.add(records.end(gaps));
+  } else {
+    output.add(gaps.map(gap => `# INCOMPLETE: ${visibleText(gap)}\n`).join(''));
+    output.add(script?.footer ?? '');
+  }
   yield* output.end();
 }
 
@@ -109,12 +120,4 @@ async function readDocument(
 ): Promise<string> {
   const plaintext = isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined;
   return renderEntryInThread(keyText(keyValue.key), plaintext ?? keyValue.value, etcdPrefixes);
-}
-
-/** Returns the last lines of an export that lacks something, so that whoever reads the file later learns that too. */
-export function exportEnd(format: ExportFormat, gaps: readonly string[]): Uint8Array {
-  const comments = gaps.map(gap => `# INCOMPLETE: ${gap.replaceAll(/\p{Cc}/gu, ' ')}\n`).join('');
-  return bytesFromText(
-    format === 'jsonLines' && gaps.length > 0 ? `${JSON.stringify({ incomplete: gaps })}\n` : comments,
-  );
 }

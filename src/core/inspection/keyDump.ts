@@ -9,6 +9,20 @@ import type { KeyValue } from '../base/keyValue';
 export const dumpFormats = ['jsonl', 'etcdctl', 'map'] as const;
 export type DumpFormat = (typeof dumpFormats)[number];
 
+/** What the user says about a file. */
+export interface DumpOptions {
+  /** Absent to recognize it. */
+  readonly format?: DumpFormat | undefined;
+  /** True to accept an export of which lines are missing. */
+  readonly partial?: boolean | undefined;
+}
+
+/** Bytes. All keys of a file are in memory until they are written. */
+export const maxDumpBytes = 256 * 1024 * 1024;
+
+/** Bytes. The parser takes about a second for each megabyte, and cannot pause. */
+export const maxYamlBytes = 8 * 1024 * 1024;
+
 export interface DumpedKey extends Pick<KeyValue, 'key' | 'value'> {
   /** 0n for none. Absent in a map, which cannot say. */
   readonly lease?: bigint;
@@ -20,6 +34,8 @@ export interface KeyDump {
   readonly keys: readonly DumpedKey[];
   /** The seconds that each lease had left, by its ID. Only an export has them. */
   readonly timesToLive: ReadonlyMap<bigint, number>;
+  /** Present if the file is an export of all keys with this prefix. */
+  readonly prefix?: Uint8Array | undefined;
   /** True if the file says that it lacks keys. */
   readonly isIncomplete: boolean;
   /** True if a program has probably rounded the IDs of its leases: see `looksRounded`. */

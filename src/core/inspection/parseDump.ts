@@ -4,26 +4,44 @@ import { textFromBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
 import { parseJsonDump } from './internal/dumps/jsonDump';
 import { parseYamlDump } from './internal/dumps/mapDump';
-import { type DumpFormat, exportHeaders, type KeyDump } from './keyDump';
+import { type DumpFormat, type DumpOptions, exportHeaders, type KeyDump, maxYamlBytes } from './keyDump';
+
+/** The number of bytes that show which kind of text a file has. */
+export const dumpStartBytes = 4096;
 
 /**
  * Returns the keys of a file. It refuses what it would have to guess, because an import writes to a cluster.
  * @param bytes In UTF-8, without a byte order mark.
- * @param format Absent to recognize it.
- * @throws EtcdscopeError `dump.unsupported` with the fact `format` for a file of a different kind; `dump.ambiguous`
- * with a `reason`; `dump.invalid` with `format`, `line` and `reason`.
+ * @throws EtcdscopeError as {@link checkDumpStart}; `dump.ambiguous` with a `reason`; `dump.invalid` with `format`,
+ * `line` and `reason`; `dump.partial` for an export of which lines are missing.
  */
-export async function parseDump(bytes: Uint8Array, format?: DumpFormat): Promise<KeyDump> {
+export async function parseDump(bytes: Uint8Array, options: DumpOptions = {}): Promise<KeyDump> {
+  const start = Buffer.from(bytes.subarray(0, dumpStartBytes)).toString();
   const text = textFromBytes(bytes);
   if (text === undefined || text.includes('\0')) {
     throw new EtcdscopeError('dump.unsupported', { format: 'binary' });
   }
-  const other = findOtherFormat(text.slice(0, 4096).replaceAll('\r\n', '\n'), format);
+  checkDumpStart(start, bytes.length, options.format);
+  return isJson(start, options.format) ? parseJsonDump(text, options) : parseYamlDump(text, options.format === 'map');
+}
+
+/**
+ * Refuses a file by its beginning and its size, so that the rest does not have to be read.
+ * @param size Of the whole text, in bytes.
+ * @throws EtcdscopeError `dump.unsupported` with the fact `format`.
+ */
+export function checkDumpStart(start: string, size: number, format: DumpFormat | undefined): void {
+  const other = start.includes('\0') ? 'binary' : findOtherFormat(start.replaceAll('\r\n', '\n'), format);
   if (other !== undefined) {
     throw new EtcdscopeError('dump.unsupported', { format: other });
   }
-  const isJson = /^\s*[[{]/.test(text) || format === 'jsonl' || format === 'etcdctl';
-  return isJson ? parseJsonDump(text, format) : parseYamlDump(text, format === 'map');
+  if (!isJson(start, format) && size > maxYamlBytes) {
+    throw new EtcdscopeError('dump.unsupported', { format: 'largeText' });
+  }
+}
+
+function isJson(start: string, format: DumpFormat | undefined): boolean {
+  return /^\s*[[{]/.test(start) || format === 'jsonl' || format === 'etcdctl';
 }
 
 /** Most of these are valid YAML, and some even a flat map. */

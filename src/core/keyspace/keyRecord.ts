@@ -1,6 +1,7 @@
 /** A key and its value as one line of JSON. `parseDump` reads it. */
 
 import { emptyBytes, textFromBytes } from '../base/bytes';
+import { inertJson } from '../base/inertJson';
 import { formatLeaseId, type KeyValue } from '../base/keyValue';
 
 /** A key of an exported file. */
@@ -38,7 +39,7 @@ function formatField(name: string, bytes: Uint8Array, text: string | undefined):
   // Base64 has nothing to escape, and searching it for that would take longer than the rest of an export.
   return text === undefined
     ? `"${name}Base64":"${Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64')}"`
-    : `"${name}":${JSON.stringify(text)}`;
+    : `"${name}":${inertJson(JSON.stringify(text))}`;
 }
 
 /** Returns the fields of a {@link keyRecord}. */

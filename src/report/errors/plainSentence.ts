@@ -1,7 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { describeError, type EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
+import { stdinPath } from '#core/base/remotePath';
 import { shellWord } from '#core/base/shellQuoting';
 import { shortened, withSuggestion } from '../messageText';
+import { tooLargeSentence, tooManyFilesSentence } from '../tooLargeSentence';
 import { errorSentence } from './errorSentences';
 import type { KnownConnections } from './knownConnections';
 import { sentences } from './texts/errorText';
@@ -23,6 +25,10 @@ export function plainSentence(error: unknown, connections: KnownConnections): st
   ) {
     return unreadableFileSentence(error);
   }
+  if (error.code === 'file.unwritable') {
+    // Unlike a fact in a window, these sentences are not shortened.
+    return sentences(errorSentence(error, connections), error.facts.gaps);
+  }
   if (error.code === 'key.notFound') {
     const sentence = withSuggestion(missingKeySentence(error), error.facts.meant);
     // A similar name must not suggest that the object has never existed.
@@ -34,6 +40,9 @@ export function plainSentence(error: unknown, connections: KnownConnections): st
 }
 
 function missingKeySentence({ facts }: EtcdscopeError): string {
+  if (facts.reason === 'noKeys') {
+    return sentences(l10n.t('There are no keys to export, so nothing was written.'), facts.gaps);
+  }
   if (facts.reason === 'noObjects') {
     return `${l10n.t('There are no Kubernetes objects to export here.')} ${facts.omitted}`.trim();
   }
@@ -61,7 +70,13 @@ function missingKeySentence({ facts }: EtcdscopeError): string {
 
 function unreadableFileSentence({ facts }: EtcdscopeError): string {
   const { path, reason } = facts;
-  const name = shortened(String(path));
+  const name = path === stdinPath ? l10n.t('The input') : shortened(String(path));
+  if (reason === 'tooLarge' && facts.limit !== undefined) {
+    return tooLargeSentence(name, facts.limit, facts.file);
+  }
+  if (reason === 'tooManyFiles' && facts.limit !== undefined) {
+    return tooManyFilesSentence(name, facts.limit);
+  }
   const reasons: Readonly<Record<string, string>> = {
     ENOENT: l10n.t('{0} does not exist.', name),
     EACCES: sentences(

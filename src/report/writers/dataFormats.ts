@@ -1,4 +1,5 @@
 import { isRecord } from '#core/base/collections';
+import { inertJson } from '#core/base/inertJson';
 import { keyText } from '#core/keyspace/keyText';
 
 /** Bytes. A key can have more than a megabyte, and a file that lists thousands of them would not fit into a string. */
@@ -6,23 +7,12 @@ const maxKeyLength = 16 * 1024;
 
 /** Returns data from a cluster as JSON, in the convention that docs/reference/command-line.md describes. */
 export function jsonText(data: unknown): string {
-  return `${inert(JSON.stringify(data, plainValue, 2))}\n`;
+  return `${inertJson(JSON.stringify(data, plainValue, 2))}\n`;
 }
 
 /** Like {@link jsonText}, in one line. */
 export function jsonLine(data: unknown): string {
-  return `${inert(JSON.stringify(data, plainValue))}\n`;
-}
-
-/**
- * Escapes the controls that `JSON.stringify` keeps, which a terminal at the end of a pipe would obey: C1, and those of
- * the writing direction.
- */
-function inert(json: string): string {
-  return json.replace(
-    /[\x7f-\x9f\p{Bidi_C}]/gu,
-    control => `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  return `${inertJson(JSON.stringify(data, plainValue))}\n`;
 }
 
 function plainValue(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {

@@ -73,7 +73,7 @@ async function findFiles(root: string, signal: AbortSignal): Promise<readonly st
     for await (const entry of await opendir(path)) {
       throwIfAborted(signal);
       if (++entries > maxEntries) {
-        throw new EtcdscopeError('file.unreadable', { path: root, reason: 'tooLarge' });
+        throw new EtcdscopeError('file.unreadable', { path: root, reason: 'tooManyFiles', limit: maxEntries });
       }
       if (entry.name.startsWith('.') || entry.name === 'lost+found') {
         continue;

@@ -1,9 +1,9 @@
 /** Opens a text file of keys as a source, for the commands that compare with one. */
 import { join } from 'node:path';
-import { maxDumpBytes, readDump } from '#capabilities/dumpFile';
+import { readDumpFile } from '#capabilities/dumpFile';
 import { type SnapshotSource, snapshotSource } from '#capabilities/source';
-import { createPrivateFile, openRegularFile, readRegularFile } from '#core/base/regularFile';
-import type { DumpFormat } from '#core/inspection/keyDump';
+import { createPrivateFile, readFileStart } from '#core/base/regularFile';
+import type { DumpOptions } from '#core/inspection/keyDump';
 import { commonDirectory, delimitersFrom } from '#core/keyspace/delimiters';
 import { fileFormatOf, formatBytes } from '#core/snapshot/fileFormat';
 import { openSnapshot } from '#core/snapshot/openSnapshot';
@@ -12,27 +12,23 @@ import { temporaryFolder } from './temporaryFolder';
 
 /** Returns true for a file that begins with text, and is no backup. Returns false if it cannot be read. */
 export async function looksLikeDump(path: string): Promise<boolean> {
-  const { handle } = (await openRegularFile(path).catch(() => undefined)) ?? {};
-  if (!handle) {
+  const { start } = (await readFileStart(path, formatBytes).catch(() => undefined)) ?? {};
+  if (!start) {
     return false;
   }
-  const { buffer, bytesRead } = await handle
-    .read(Buffer.alloc(formatBytes), 0, formatBytes, 0)
-    .finally(() => handle.close());
-  const start = buffer.subarray(0, bytesRead);
   const format = fileFormatOf(start);
-  return format === 'dump' || format === 'utf16' || (format === undefined && bytesRead > 0 && !start.includes(0));
+  return format === 'dump' || format === 'utf16' || (format === undefined && start.length > 0 && !start.includes(0));
 }
 
 /**
  * Copies the keys into a temporary snapshot, which `close` deletes.
- * @throws EtcdscopeError `file.unreadable`, and as `readDump` and `saveKeys` do.
+ * @throws EtcdscopeError `file.unreadable`, and as `readDumpFile` and `saveKeys` do.
  */
 export async function openDump(
   path: string,
-  format: DumpFormat | undefined,
+  options: DumpOptions,
 ): Promise<SnapshotSource & { close(): Promise<void> }> {
-  const { keys, warnings } = await readDump(await readRegularFile(path, maxDumpBytes), path, format);
+  const { keys, warnings, prefix } = await readDumpFile(path, options);
   const folder = await temporaryFolder();
   try {
     const copy = join(folder.path, 'dump.db');
@@ -46,10 +42,12 @@ export async function openDump(
       readOnly: true,
       file: { kind: 'snapshot', path },
     } as const;
-    const directory = commonDirectory(
-      keys.map(({ key }) => key),
-      delimitersFrom('/'),
-    );
+    const directory =
+      prefix ??
+      commonDirectory(
+        keys.map(({ key }) => key),
+        delimitersFrom('/'),
+      );
     return {
       ...snapshotSource(configuration, store, {}),
       dump: { directory, warnings },

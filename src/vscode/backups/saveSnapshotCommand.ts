@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { ageText, membersToSaveFrom, type SavedResult, saveAndAudit, savedText } from '#capabilities/backups/index';
+import { OutputFile } from '#capabilities/outputFile';
 import { EtcdscopeError, hasCode } from '#core/base/errors';
 import { judgeClusterCondition } from '#core/health/clusterCondition';
 import type { ClusterFacts } from '#core/health/healthFacts';
@@ -128,7 +129,7 @@ export async function choosePath(title: string, name: string, canCompress = true
     // Not the workspace: a snapshot contains every Secret, and must not end up in a repository.
     folder: vscode.Uri.file(homedir()),
   });
-  return uri?.fsPath;
+  return uri && (await OutputFile.prepare(uri.fsPath, 'snapshot')).path;
 }
 
 async function showResult(result: SavedResult): Promise<void> {

@@ -104,10 +104,10 @@ async function save(
     gaps,
   });
   const bytes = Buffer.from(header + list.text({ withoutSecrets: secrets === 'leftOut' }));
-  await writeChosenFile(uri, bytes);
   if (gaps.length > 0) {
     void showWarningMessage(gaps.join(' '));
   }
+  await writeChosenFile(uri, bytes, 'manifests', gaps);
   // Unlike an extension, VS Code itself can open a file of more than 50 MB.
   await vscode.commands.executeCommand('vscode.open', uri, { preview: true });
 }

@@ -3,14 +3,21 @@ import * as vscode from 'vscode';
 import { errorAbout } from '#capabilities/errorAbout';
 import { exportCapability } from '#capabilities/export/index';
 import { emptyBytes } from '#core/base/bytes';
+import { hasCode } from '#core/base/errors';
 import type { ExportFormat } from '#core/inspection/exportKeys';
 import { keyText } from '#core/keyspace/keyText';
+import { plainSentence } from '#report/errors/plainSentence';
 import { lastSegment } from '#report/keyInput';
 import { keysText, numberText, shortened } from '#report/messageText';
-import { notWrittenSentence } from '#report/notWrittenSentence';
 import { shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import { offerCommands, showInformationMessage, showQuickPick, showWarningMessage } from '../shared/dialogs/dialogs';
+import {
+  offerCommands,
+  showErrorMessage,
+  showInformationMessage,
+  showQuickPick,
+  showWarningMessage,
+} from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { askForFile } from '../shared/dialogs/saveText';
 import { runInWindow } from '../shared/runInWindow';
@@ -52,7 +59,8 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
   }
   const rows = selectedRows.length > 0 ? selectedRows : [{ connectionId, prefix: emptyBytes }];
   const [only] = rows;
-  const prefix = rows.length === 1 && only && 'prefix' in only ? only.prefix : emptyBytes;
+  const wholePrefix = rows.length === 1 && only && 'prefix' in only ? only.prefix : undefined;
+  const prefix = wholePrefix ?? emptyBytes;
   const name = (prefix.length > 0 && lastSegment(prefix.subarray(0, -1))) || shortened(connectionName);
   const { format, ending } = chosen;
   const uri =
@@ -64,7 +72,13 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
   }
   try {
     const shown = await shownSource(connections, connectionId);
-    const toFile = { ...readerOfRows(shown.reader, rows), ranges: rows.map(rangeOfRow), path: uri.fsPath, format };
+    const toFile = {
+      ...readerOfRows(shown.reader, rows),
+      wholePrefix,
+      ranges: rows.map(rangeOfRow),
+      path: uri.fsPath,
+      format,
+    };
     const {
       result: { count },
       gaps,
@@ -80,10 +94,11 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
       uri,
     ]);
   } catch (error) {
-    // Errors of a cluster are typed, so a failed system call is one of writing the files.
-    throw (error as NodeJS.ErrnoException).syscall === undefined
-      ? errorAbout(error, { connectionId, prefix })
-      : new vscode.FileSystemError(notWrittenSentence(uri.fsPath, error));
+    if (!hasCode(error, 'key.notFound', 'file.unwritable')) {
+      throw errorAbout(error, { connectionId, prefix });
+    }
+    // Only this sentence has all gaps of the export.
+    void showErrorMessage(plainSentence(error, connections));
   }
 }
 

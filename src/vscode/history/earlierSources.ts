@@ -2,6 +2,7 @@
 import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { OutputFile } from '#capabilities/outputFile';
 import { areSameClusters } from '#capabilities/sameCluster';
 import type { Source } from '#capabilities/source';
 import { prefixRange } from '#core/base/keyRange';
@@ -56,6 +57,7 @@ export async function fetchAndOpenLog(
   if (!file) {
     return undefined;
   }
+  await OutputFile.prepare(file.fsPath, 'archive');
   await onFirstHost(sshHosts({ ssh }), host =>
     withCancellableProgress(l10n.t('Fetching the write-ahead log from {0}', shortened(host)), (_report, signal) =>
       fetchLog(host, file.fsPath, programTools(log), signal),

@@ -5,7 +5,8 @@ import { importTexts, parseTimeToLive, readImportedFile } from '#capabilities/ke
 import { emptyBytes } from '#core/base/bytes';
 import { EtcdscopeError, throwUnless } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
-import { describeAmbiguity } from '#report/errors/texts/dumpTexts';
+import type { DumpFormat, DumpOptions } from '#core/inspection/keyDump';
+import { describeAmbiguity, describeMissingLines } from '#report/errors/texts/dumpTexts';
 import { shortened } from '#report/messageText';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { chooseWritableConnection, connectionOfRow } from '../shared/dialogs/chooseConnection';
@@ -35,7 +36,7 @@ export async function importKeys(services: Services, row: unknown): Promise<void
   if (!file) {
     return;
   }
-  const dump = await readOrAskFormat(file.fsPath);
+  const dump = await readOrAsk(file.fsPath, {});
   if (!dump) {
     return;
   }
@@ -45,22 +46,39 @@ export async function importKeys(services: Services, row: unknown): Promise<void
   await offeringRetry(services, nothing, () => writeKeys(services, configuration.id, dump.keys, texts, newLeases));
 }
 
-/** Returns undefined if the file is ambiguous, and the user chooses no format. */
-async function readOrAskFormat(path: string): Promise<DumpFile | undefined> {
+/** Returns undefined if the file is ambiguous or lacks lines, and the user closes the question about that. */
+async function readOrAsk(path: string, options: DumpOptions): Promise<DumpFile | undefined> {
   try {
-    return await readImportedFile(path);
+    return await readImportedFile(path, options);
   } catch (error) {
-    throwUnless(error, 'dump.ambiguous');
-    const { reason, formats } = describeAmbiguity(error.facts.reason, shortened(basename(path)));
-    const labels = { jsonl: l10n.t('Read as Text'), etcdctl: l10n.t('Read as Base64'), map: l10n.t('Read as Map') };
-    const answer = await showWarningMessage(
-      l10n.t('Which format does the file have?'),
-      { modal: true, detail: reason },
-      ...formats.map(format => labels[format]),
-    );
-    const format = formats.find(each => labels[each] === answer);
-    return format && readImportedFile(path, format);
+    throwUnless(error, 'dump.ambiguous', 'dump.partial');
+    const name = shortened(basename(path));
+    if (error.code === 'dump.partial') {
+      return (await confirmPartial(name, error)) ? readOrAsk(path, { ...options, partial: true }) : undefined;
+    }
+    const format = await askFormat(name, error);
+    return format && readOrAsk(path, { ...options, format });
   }
+}
+
+async function confirmPartial(name: string, { facts }: EtcdscopeError): Promise<boolean> {
+  const detail = [
+    describeMissingLines(name, facts.reason, facts.count, facts.needed),
+    l10n.t('Continue only if you have filtered the file on purpose. Otherwise, export the keys again.'),
+  ].join(' ');
+  const usePart = l10n.t('Use Partial File');
+  return (await showWarningMessage(l10n.t('The export is not whole.'), { modal: true, detail }, usePart)) === usePart;
+}
+
+async function askFormat(name: string, { facts }: EtcdscopeError): Promise<DumpFormat | undefined> {
+  const { reason, formats } = describeAmbiguity(facts.reason, name);
+  const labels = { jsonl: l10n.t('Read as Text'), etcdctl: l10n.t('Read as Base64'), map: l10n.t('Read as Map') };
+  const answer = await showWarningMessage(
+    l10n.t('Which format does the file have?'),
+    { modal: true, detail: reason },
+    ...formats.map(format => labels[format]),
+  );
+  return formats.find(format => labels[format] === answer);
 }
 
 async function askSeconds(): Promise<number> {

@@ -1,5 +1,6 @@
 import { textFromBytes } from '#core/base/bytes';
 import { batchesOf } from '#core/base/collections';
+import { inertJson } from '#core/base/inertJson';
 import { keyText } from '#core/keyspace/keyText';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
@@ -33,7 +34,7 @@ export async function* exportLines(
   const budget = { pluginCalls: maxPluginCalls };
   for await (const entry of completed(entries, tools)) {
     const described = await describeOpened(entry, tools, maxFields, etcdPrefixes, { budget });
-    yield `${JSON.stringify(exported(entry, described, tools, etcdPrefixes))}\n`;
+    yield `${inertJson(JSON.stringify(exported(entry, described, tools, etcdPrefixes)))}\n`;
   }
 }
 

@@ -7,7 +7,7 @@ import { commands } from '#manifest/commands';
 import { notWrittenSentence } from '#report/notWrittenSentence';
 import { eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
-import { scriptDialogs } from '../scriptedDialogs';
+import { answering, scriptDialogs } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster } from '../testCluster';
 
 describe('exporting keys to a file', function () {
@@ -26,7 +26,7 @@ describe('exporting keys to a file', function () {
   });
 
   /** Exports the directory `/kept/`, or what is selected, and returns the first message. */
-  const exportTo = (path: string, format: string, fromPalette = false) =>
+  const exportTo = (path: string, format: string, fromPalette = false, prefix = '/kept/') =>
     new Promise<string>((resolve, reject) => {
       const show = async (message: string) => resolve(message);
       scriptDialogs({
@@ -36,7 +36,7 @@ describe('exporting keys to a file', function () {
         pick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === format),
         save: path,
       });
-      const row = { connectionId: 'writable', prefix: bytesFromText('/kept/') };
+      const row = { connectionId: 'writable', prefix: bytesFromText(prefix) };
       const passed = fromPalette ? [] : [row, [row]];
       vscode.commands.executeCommand(commands.exportKeys, ...passed).then(undefined, reject);
     });
@@ -73,6 +73,30 @@ describe('exporting keys to a file', function () {
       return (await vscode.env.clipboard.readText()) === '/more/\n/other/';
     });
     assert.deepEqual(await exported('two.jsonl'), ['/more/a', '/other/a']);
+  });
+
+  it('leaves a file alone if there are no keys, or if it is of a different kind', async () => {
+    const file = join(folder, 'kept.jsonl');
+    await exportTo(file, 'JSON Lines');
+    const before = await readFile(file, 'utf8');
+    assert.match(await exportTo(file, 'JSON Lines', false, '/none/'), /^There are no keys to export/);
+    assert.match(await exportTo(file, 'YAML'), /is an export of keys in JSON Lines/);
+    assert.equal(await readFile(file, 'utf8'), before);
+  });
+
+  it('is imported without its end only after a question', async function () {
+    const file = join(folder, 'cut.jsonl');
+    await writeFile(file, '{"key":"/cut/a","value":"on","exportVersion":2}\n');
+    const importWith = (...answers: readonly (string | undefined)[]) =>
+      answering(this, answers, async () => {
+        scriptDialogs({ open: file, information: async () => undefined });
+        await vscode.commands.executeCommand(commands.importKeys, { connectionId: 'writable' });
+        return cluster.etcd.etcdctl(['get', '/cut/a', '--print-value-only']);
+      });
+    const declined = await importWith(undefined);
+    assert.match(declined.dialogs[0]?.detail ?? '', /has the beginning of an export, but not its end/);
+    assert.equal(declined.result.trim(), '');
+    assert.equal((await importWith('Use Partial File', 'Import')).result.trim(), 'on');
   });
 
   it('says why nothing was written', async () => {

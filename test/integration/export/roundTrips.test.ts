@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { stringify } from 'yaml';
@@ -103,8 +103,10 @@ describe('keys that go through a file into a second cluster', function () {
     });
   }
 
-  const runExport = (format: string) =>
-    runCommandLine(['export', '-o', format, '--out', file, '--endpoints', source.endpoints.join()]);
+  async function runExport(format: string): Promise<Ended> {
+    await rm(file, { force: true });
+    return runCommandLine(['export', '-o', format, '--out', file, '--endpoints', source.endpoints.join()]);
+  }
 
   const writeLines = async (shape: (printed: PrintedKey) => object, indent?: number) => {
     const lines = (await readKeys(source)).map(printed => JSON.stringify(shape(printed), undefined, indent));

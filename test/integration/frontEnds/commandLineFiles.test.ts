@@ -68,7 +68,7 @@ describe('the files of the command line', function () {
       [/itself uses/, 'snapshot', 'save', path('b.db'), '--out', path('b.db')],
       [/itself uses/, 'list', '--snapshot', path('a.db'), '--out', `${path('deep')}/../a.db`],
       [/itself uses/, 'get', '/key', '-c', 'lab', '--settings', path('settings.json'), '--out', path('keys.yaml')],
-      [/itself uses/, 'list', '--snapshot', path('kine.db'), '--out', path('kine.db-wal')],
+      [/different kind of file/, 'list', '--snapshot', path('kine.db'), '--out', path('kine.db-wal')],
       [/itself uses/, 'snapshot', 'rebuild', path('kine.db-wal'), '--overwrite', '--from', path('kine.db')],
       [/itself uses/, 'changes', '--audit-log', path('audit.gz'), '--out', path('audit.gz')],
       [/itself uses/, 'deleted', '--audit-log', path('audit.gz'), '--out', path('audit.gz')],

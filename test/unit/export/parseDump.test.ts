@@ -11,7 +11,7 @@ import { fileFormatOf } from '#core/snapshot/fileFormat';
 /** Returns the format and the keys, or the code and the facts of the error. */
 async function read(text: string, stated?: DumpFormat): Promise<string> {
   try {
-    const { format, keys, isIncomplete, hasRoundedLeases } = await parseDump(bytesFromText(text), stated);
+    const { format, keys, isIncomplete, hasRoundedLeases } = await parseDump(bytesFromText(text), { format: stated });
     const entries = keys.map(
       ({ key, value, lease }) => `${latin1FromBytes(key)}=${latin1FromBytes(value)}${lease ? `@${lease}` : ''}`,
     );
@@ -24,6 +24,38 @@ async function read(text: string, stated?: DumpFormat): Promise<string> {
 }
 
 const entry = '{"key":"L2E=","create_revision":2,"mod_revision":2,"version":1,"value":"MQ=="';
+
+describe('the marks of an export', () => {
+  const first = '{"key":"/a","value":"1","exportVersion":2,"exportedPrefix":"/"}\n';
+  const middle = '{"key":"/b","value":"2"}\n';
+  const last = '{"key":"/c","value":"3","exportedKeys":3}\n';
+  const only = '{"key":"/d","value":"4","exportVersion":2,"exportedKeys":1}\n';
+  const whole = first + middle + last;
+  const cases: Readonly<Record<string, readonly [text: string, expected: string, stated?: DumpFormat]>> = {
+    'one key': [only, 'jsonl /d=4'],
+    'sorted lines': [last + first + middle, 'jsonl /c=3 /a=1 /b=2'],
+    'two exports': [whole + only, 'jsonl /a=1 /b=2 /c=3 /d=4'],
+    'an added key': [`${whole}{"key":"/e","value":"5"}`, 'jsonl /a=1 /b=2 /c=3 /e=5'],
+    'an array from jq -s': [JSON.stringify([JSON.parse(only)], undefined, 2), 'jsonl /d=4'],
+    'a compaction': [only.replace('}', ',"incomplete":["why"]}'), 'jsonl /d=4 incomplete'],
+    'a cut export before a whole one': [first + middle + only, 'dump.partial noEnd'],
+    'a filtered export before a whole one': [first + last + only, 'dump.partial missingKeys'],
+    'a stated format': [first, 'dump.partial noEnd', 'jsonl'],
+    'a later version': [only.replace(':2', ':3,"new":1'), 'dump.invalid jsonl laterVersion 1'],
+    'a later version in a stated format': [only.replace(':2', ':3,"new":1'), 'jsonl /d=4', 'jsonl'],
+    'a count that is no number': [only.replace(':1', ':null'), 'dump.invalid jsonl mark 1'],
+    'a map with their names': ['{"exportVersion":"x"}', 'map exportVersion=x'],
+  };
+  for (const [name, [text, expected, stated]] of Object.entries(cases)) {
+    it(`are read with ${name}`, async () => assert.equal(await read(text, stated), expected));
+  }
+
+  it('show a cut at any byte', async () => {
+    for (let length = 0; length < whole.trimEnd().length; length++) {
+      assert.match(await read(whole.slice(0, length)), /^dump\./, `${length} bytes`);
+    }
+  });
+});
 
 describe('the reader of keys in files', () => {
   const cases: readonly (readonly [text: string, expected: string, stated?: DumpFormat])[] = [

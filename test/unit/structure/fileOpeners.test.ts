@@ -21,8 +21,13 @@ describe('files', () => {
     assert.deepEqual(
       openers.map(({ name }) => name),
       // The code cache is read before that module is loaded, and has the same precaution. The sample is a part of the
-      // package, which the executable serves only to `readFileSync`.
-      [join('cli', 'codeCache.ts'), join('cli', 'sampleCommand.ts'), join('core', 'base', 'regularFile.ts')],
+      // package, which the executable serves only to `readFileSync`. The standard output is open already.
+      [
+        join('cli', 'codeCache.ts'),
+        join('cli', 'sampleCommand.ts'),
+        join('cli', 'standardOutput.ts'),
+        join('core', 'base', 'regularFile.ts'),
+      ],
     );
   });
 

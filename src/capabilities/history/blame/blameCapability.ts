@@ -68,7 +68,6 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   description: l10n.t('Lists who set each field of an object, when, and what it was before.'),
   needs: 'keyspace',
   effect: 'reads',
-  skipsDigest: true,
   // The answer is about the writes of a span, which it names.
   ignoredGaps: ['startsLate'],
   usesAuditLog: true,

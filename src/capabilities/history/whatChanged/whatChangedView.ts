@@ -151,7 +151,6 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
             timeline.sinceTime ? l10n.t('since {0}', timeText(timeline.sinceTime)) : undefined,
             l10n.t('from revision {0} to {1}', numberText(since), numberText(until)),
           ])),
-      source.isDigestSkipped && l10n.t('digest not checked'),
       ...filters.map(filter => l10n.t('only {0}', nameText(filter))),
       day !== undefined && otherDays.length === 0 && `${day} UTC`,
     ]),

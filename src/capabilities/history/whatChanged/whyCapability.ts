@@ -49,7 +49,6 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
   needs: 'keyspace',
   effect: 'reads',
   usesAuditLog: true,
-  skipsDigest: true,
   input,
   run: async (source, { key, since, until, all, limit, effects }, context) => {
     await knownRegistries(source.reader);

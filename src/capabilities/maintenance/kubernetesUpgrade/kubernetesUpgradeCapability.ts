@@ -28,7 +28,6 @@ export const kubernetesUpgradeCapability: Capability<
   description: l10n.t('Finds the objects that are stored in an API version which a release of Kubernetes cannot read.'),
   needs: 'keyspace',
   effect: 'reads',
-  skipsDigest: true,
   input: inputOf({
     release: argument(
       required(field.text(l10n.t('The minor release of Kubernetes to upgrade to, such as 1.37.'), minorRelease)),

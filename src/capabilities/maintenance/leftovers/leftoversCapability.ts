@@ -14,7 +14,6 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck, 
   description: l10n.t('Finds Kubernetes objects that nobody will clean up, and namespaces that cannot be deleted.'),
   needs: 'keyspace',
   effect: 'reads',
-  skipsDigest: true,
   input: inputOf({}),
   run: async (source, _input, context) => {
     const { configuration, reader } = source;

@@ -30,7 +30,6 @@ export const spaceCapability: Capability<
   description: l10n.t('Shows which prefixes and keys take the space, and which are written most often.'),
   needs: 'keyspace',
   effect: 'reads',
-  skipsDigest: true,
   input: inputOf({ delimiter: delimiterField() }),
   run: async (source, { delimiter = '/' }, context) => {
     const { configuration, reader } = source;

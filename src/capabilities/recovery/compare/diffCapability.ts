@@ -10,7 +10,7 @@ import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { prefixFromInput, quoted } from '#report/keyInput';
 import { argument, type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
 import { gapSentence } from '../../completeness';
-import { dumpFormatField } from '../../dumpFile';
+import { dumpFields } from '../../dumpFile';
 import { atField, isNamed, namedKey, revisionOfKey } from '../../keyContent';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
 import { firstOfPage, pageFields } from '../../listed';
@@ -35,7 +35,7 @@ const input = inputOf({
       ),
     ),
   ),
-  format: dumpFormatField(),
+  ...dumpFields(),
   at: atField(),
   prefix: prefixOption(),
   namespace: field.text(l10n.t('Only the objects of this Kubernetes namespace.')),

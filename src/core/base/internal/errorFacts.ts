@@ -209,8 +209,10 @@ export interface FactsByCode {
   'encryption.kmsFailed': 'bytes' | 'keyName' | 'provider' | 'socket' | 'version';
   'encryption.locked': 'keyName' | 'provider' | 'version';
   'configuration.invalid': 'field' | 'release';
-  'file.unreadable': 'file' | 'line' | 'message' | 'target' | 'sudo';
+  'file.unwritable': 'found' | 'gaps';
+  'file.unreadable': 'file' | 'limit' | 'line' | 'message' | 'target' | 'sudo';
   'dump.invalid': 'format' | 'from' | 'line';
+  'dump.partial': 'count' | 'needed';
   'dump.unsupported': 'format';
   'file.noTemporaryFolder': 'folder';
   'edit.invalid': 'column' | 'language' | 'line' | 'problems';

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { DumpFormat } from '#core/inspection/keyDump';
+import { type DumpFormat, maxYamlBytes } from '#core/inspection/keyDump';
+import { bytesText, numberText } from '../../messageText';
 import { type ErrorTexts, sentences } from './errorText';
 
 /** Returns the texts of errors about a text file with keys. */
@@ -23,6 +24,14 @@ export function dumpTexts(): ErrorTexts<'dump'> {
         sentences(
           l10n.t('{0} was read as {1}.', fact('path') ?? l10n.t('The input'), nameDumpFormat(fact('format'))),
           describeProblem(fact('reason'), fact('line') ?? '1', fact('from') ?? '1'),
+        ),
+    },
+    'dump.partial': {
+      summary: l10n.t('incomplete export'),
+      sentence: ({ fact }) =>
+        sentences(
+          describeMissingLines(fact('path') ?? l10n.t('The input'), fact('reason'), fact('count'), fact('needed')),
+          l10n.t('Export the keys again. If you have filtered the file on purpose, add --partial.'),
         ),
     },
     'dump.unsupported': {
@@ -94,6 +103,23 @@ export function describeAmbiguity(
   }
 }
 
+/** Returns how the marks of an export show that the file is not whole. */
+export function describeMissingLines(path: string, reason: unknown, found: unknown, exported: unknown): string {
+  switch (reason) {
+    case 'noEnd':
+      return l10n.t('{0} has the beginning of an export, but not its end, so keys are missing.', path);
+    case 'noBeginning':
+      return l10n.t('{0} has the end of an export, but not its beginning, so keys are missing.', path);
+    default:
+      return l10n.t(
+        '{0} has only {1} of the {2} keys that were exported.',
+        path,
+        numberText(Number(found)),
+        numberText(Number(exported)),
+      );
+  }
+}
+
 function describeProblem(reason: string | undefined, line: string, firstLine: string): string {
   switch (reason) {
     case 'noKey':
@@ -120,6 +146,13 @@ function describeProblem(reason: string | undefined, line: string, firstLine: st
       return l10n.t('The key or the value of the object in line {0} is not base64.', line);
     case 'lease':
       return l10n.t('The object in line {0} has an invalid lease, or a time to live without a lease.', line);
+    case 'mark':
+      return l10n.t('In line {0}, the field "exportVersion" or "exportedKeys" is not a number.', line);
+    case 'laterVersion':
+      return l10n.t(
+        'The export in line {0} is from a later version of etcdscope. Update etcdscope. To ignore the fields that this version does not know, run etcdscope import with --format jsonl.',
+        line,
+      );
     case 'severalMaps':
       return l10n.t('The file must have exactly one map, but something else begins in line {0}.', line);
     default:
@@ -157,7 +190,14 @@ function describeOtherFormat(format: string | undefined, path: string): string {
     case 'packed':
       return l10n.t('{0} is compressed, encrypted or an archive. Unpack it first.', path);
     case 'largeText':
-      return sentences(l10n.t('{0} is not JSON, and is too large to be read as YAML.', path), dumpAgain);
+      return sentences(
+        l10n.t(
+          '{0} is not JSON, and is larger than {1}, which is the limit for YAML. Convert it to JSON, or split it.',
+          path,
+          bytesText(maxYamlBytes),
+        ),
+        dumpAgain,
+      );
     case 'binary':
       return sentences(l10n.t('{0} is not a text file.', path), dumpAgain);
     default:

@@ -222,7 +222,9 @@ function configurationProblemText(fact: ErrorSubject['fact']): string | undefine
   const texts: Readonly<Record<ConfigurationProblemCode, string>> = {
     syntax: l10n.t('This is not valid YAML or JSON.'),
     severalDocuments: l10n.t('A second document begins here. The API server would only read the first one.'),
-    tooLarge: l10n.t('The file is too large to be an EncryptionConfiguration.'),
+    tooLarge: l10n.t(
+      'The file is too large to be an EncryptionConfiguration: it has more than 32,768 characters, or too many entries. Remove the keys that are not in use.',
+    ),
     wrongType: l10n.t('The type must be {expected}.', { expected }),
     wrongKind: l10n.t('The kind must be {expected}.', { expected }),
     wrongApiVersion: l10n.t('The apiVersion must be {expected}.', { expected }),

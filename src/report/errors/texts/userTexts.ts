@@ -1,5 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { ErrorFactName } from '#core/base/errors';
+import { bytesText } from '../../messageText';
+import { notWrittenSentence } from '../../notWrittenSentence';
+import { tooLargeSentence, tooManyFilesSentence } from '../../tooLargeSentence';
 import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
 import { sudoReason } from './tunnelTexts';
 
@@ -48,10 +51,18 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
       sentence: ({ fact }) =>
         l10n.t('Could not create a temporary folder in {0} ({1}).', fact('folder') ?? '?', fact('reason') ?? '?'),
     },
+    'file.unwritable': {
+      summary: l10n.t('file not written'),
+      sentence: ({ fact }) =>
+        notWrittenSentence(fact('path') ?? l10n.t('A file'), { code: fact('reason') ?? '?', found: fact('found') }),
+    },
     'file.unreadable': {
       summary: l10n.t('file cannot be read'),
       sentence: ({ cluster, fact }) => {
         const path = fact('path') ?? l10n.t('A file');
+        if (fact('reason') === 'tooLarge' && fact('limit') && fact('file') !== 'protobuf') {
+          return tooLargeSentence(path, Number(fact('limit')), fact('file'));
+        }
         if (fact('file') === 'encryptionConfiguration') {
           return configurationFile(path, fact('reason'));
         }
@@ -97,6 +108,8 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
             return l10n.t('The user that runs etcdscope cannot read {path}. Change its permissions, or use a copy.', {
               path,
             });
+          case 'tooManyFiles':
+            return tooManyFilesSentence(path, Number(fact('limit')));
           case 'tooLarge':
             return sentences(l10n.t('{0} is too large.', path), edit);
           default:
@@ -140,7 +153,17 @@ function schemaFile(path: string, fact: (name: ErrorFactName<'file.unreadable'>)
     case 'noMessage':
       return l10n.t('{path} does not define the message {message}.', { path, message: fact('message') ?? '' });
     case 'tooLarge':
-      return l10n.t('{path} and its imports are too large to be read.', { path });
+      return (
+        ending(fact('limit'), limit =>
+          l10n.t(
+            '{path} and its imports are too large: the limit is {limit}. Remove the messages that you do not need.',
+            {
+              path,
+              limit: bytesText(Number(limit)),
+            },
+          ),
+        ) ?? l10n.t('{path} and its imports are too large to be read.', { path })
+      );
     case 'ENOENT':
       return l10n.t('{path} does not exist on the machine where the extension runs.', { path });
     default:
@@ -156,8 +179,6 @@ function configurationFile(path: string, reason: string | undefined): string {
     case 'EACCES':
     case 'EPERM':
       return l10n.t('The user that runs etcdscope cannot read {path}. Usually only root can.', { path });
-    case 'tooLarge':
-      return l10n.t('{path} is too large to be an EncryptionConfiguration.', { path });
     default:
       return l10n.t('{path} cannot be read ({reason}).', { path, reason: reason ?? '' });
   }

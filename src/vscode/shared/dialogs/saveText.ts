@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { OutputFile, type OutputKind } from '#capabilities/outputFile';
 import { bytesFromText } from '#core/base/bytes';
-import { replacePrivateFile } from '#core/base/partialFiles';
 import { shortened } from '#report/messageText';
-import { notWrittenSentence } from '#report/notWrittenSentence';
 import { showInformationMessage } from './dialogs';
 import { showFileDialog } from './fileDialog';
 import { openInBrowser } from './openInBrowser';
@@ -50,18 +49,21 @@ export async function askForFile({
 /**
  * Writes a file that the user has chosen. Only its owner can read it, because everything from a cluster can be
  * confidential. A file that is not on this machine gets the permissions that its file system gives.
- * @throws FileSystemError with a sentence for the user.
+ * @param gaps What an export lacks.
+ * @throws EtcdscopeError as {@link OutputFile}.
  */
-export async function writeChosenFile(uri: vscode.Uri, bytes: Uint8Array): Promise<void> {
+export async function writeChosenFile(
+  uri: vscode.Uri,
+  bytes: Uint8Array,
+  kind: OutputKind = 'value',
+  gaps: readonly string[] = [],
+): Promise<void> {
   if (uri.scheme !== 'file') {
     await vscode.workspace.fs.writeFile(uri, bytes);
     return;
   }
-  try {
-    await replacePrivateFile(uri.fsPath, bytes);
-  } catch (error) {
-    throw new vscode.FileSystemError(notWrittenSentence(uri.fsPath, error));
-  }
+  const file = await OutputFile.prepare(uri.fsPath, kind);
+  await file.write(bytes, () => gaps);
 }
 
 /**
@@ -75,7 +77,7 @@ export async function saveText(question: SaveQuestion, makeText: () => string | 
   if (!uri) {
     return false;
   }
-  await writeChosenFile(uri, bytesFromText(await makeText()));
+  await writeChosenFile(uri, bytesFromText(await makeText()), 'report');
   if (question.ending === 'html') {
     void offerBrowser(uri);
   } else {

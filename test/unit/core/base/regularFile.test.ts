@@ -21,9 +21,9 @@ describe('regular files', () => {
     directory = temporaryFolder();
   });
 
-  const refusedFor = (reason: string, path: string) => (error: unknown) => {
+  const refusedFor = (reason: string, path: string, limit?: number) => (error: unknown) => {
     assert.ok(hasCode(error, 'file.unreadable'), String(error));
-    assert.deepEqual(error.facts, { path, reason });
+    assert.deepEqual(error.facts, { path, reason, ...(limit && { limit }) });
     return true;
   };
 
@@ -31,7 +31,7 @@ describe('regular files', () => {
     const path = join(directory, 'ten');
     await writeFile(path, '0123456789');
     assert.equal((await readRegularFile(path, 10)).toString(), '0123456789');
-    await assert.rejects(readRegularFile(path, 9), refusedFor('tooLarge', path));
+    await assert.rejects(readRegularFile(path, 9), refusedFor('tooLarge', path, 9));
     assert.equal((await statRegularFile(path)).size, 10);
   });
 
@@ -42,7 +42,7 @@ describe('regular files', () => {
     }
     assert.equal((await statRegularFile(path)).size, 0);
     assert.ok((await readRegularFile(path, 1024 * 1024)).length > 0);
-    await assert.rejects(readRegularFile(path, 1), refusedFor('tooLarge', path));
+    await assert.rejects(readRegularFile(path, 1), refusedFor('tooLarge', path, 1));
   });
 
   it('are found in the home directory', () => {

@@ -4,6 +4,7 @@ import { looksRounded, maxLeaseSeconds, parseDecimalLeaseId, parseHexLeaseId } f
 import { decodeBase64 } from '../../../keyspace/keyRecord';
 import type { KeyDump } from '../../keyDump';
 import { createLineError, DumpedKeys, type DumpProblem, encodeText } from './dumpedKeys';
+import { markNames } from './exportMarks';
 import type { DumpField, DumpObject } from './jsonObjects';
 
 const usedNames = ['key', 'value', 'keyBase64', 'valueBase64', 'lease', 'ttl'] as const;
@@ -16,6 +17,7 @@ const formatsByName: ReadonlyMap<string, 'jsonl' | 'etcdctl' | undefined> = new 
   ['encoding', 'jsonl'],
   ['grantedTtl', 'jsonl'],
   ['createRevision', 'jsonl'],
+  ...markNames.map(name => [name, 'jsonl'] as const),
   ['create_revision', 'etcdctl'],
   ['mod_revision', 'etcdctl'],
   ...['key', 'value', 'lease', 'ttl', 'version', 'revision', 'encryption'].map(name => [name, undefined] as const),

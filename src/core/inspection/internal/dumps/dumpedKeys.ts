@@ -14,6 +14,8 @@ export type DumpProblem =
   | 'notString'
   | 'notBase64'
   | 'lease'
+  | 'mark'
+  | 'laterVersion'
   | 'severalMaps';
 
 /** `json` is JSON of no known format, and `yaml` a map in YAML. */

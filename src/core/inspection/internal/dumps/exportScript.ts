@@ -2,29 +2,39 @@ import type { KeyValue } from '../../../base/keyValue';
 import type { LeaseTime } from '../../../keyspace/keyRecord';
 import { type ExportGap, exportHeaders } from '../../keyDump';
 
+/** bash runs the commands of a group recursively, and crashes if one group has too many. */
+const keysInGroup = 1000;
+
 /** Writes the lines of a bash script that stores keys with etcdctl. */
 export class ExportScript {
   readonly header = `${exportHeaders.script} with etcdctl. Run it with bash: etcdscope cannot import it.
+{ # bash reads up to the matching brace before it runs anything, so a script that is cut off writes no key.
 # Each former lease is replaced by a new one with the time that it had left. No client renews the new leases.
 # The script overwrites keys that exist. A key that was exported without a lease then loses the lease that it has.
 # Set ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY first.
 # For a user, set ETCDCTL_USER to NAME:PASSWORD. Without the password, etcdctl would send values to the server in its place.
 set -euo pipefail
 unset ETCDCTL_WRITE_OUT
+{ :
 `;
   /** The name of the variable that has the new lease, by the ID of the former one. */
   private readonly variables = new Map<bigint, string>();
+  private count = 0;
 
   constructor(private readonly onGap: ((gap: ExportGap) => void) | undefined) {}
 
   get footer(): string {
-    return this.variables.size === 0
-      ? ''
-      : `[ -z "\${failed:-}" ] || { echo 'Some keys with a lease were not written: see the errors above.' >&2; exit 1; }\n`;
+    const checkLeases = `[ -z "\${failed:-}" ] || { echo 'Some keys with a lease were not written: see the errors above.' >&2; exit 1; }\n`;
+    return `}\n${this.variables.size === 0 ? '' : checkLeases}}\n`;
   }
 
-  /** Returns the lines for a key, without the last line break. */
-  formatWrite({ key, value, lease }: KeyValue, time: LeaseTime | undefined): string {
+  /** Returns the lines for a key. */
+  formatWrite(keyValue: KeyValue, time: LeaseTime | undefined): string {
+    const nextGroup = ++this.count % keysInGroup === 0 ? '}\n{ :\n' : '';
+    return `${this.formatCommands(keyValue, time)}\n${nextGroup}`;
+  }
+
+  private formatCommands({ key, value, lease }: KeyValue, time: LeaseTime | undefined): string {
     if (key.includes(0)) {
       // The argument would end there, and the command would write a different key.
       this.onGap?.('zeroByte');

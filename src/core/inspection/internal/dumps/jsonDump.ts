@@ -3,9 +3,10 @@
 import { EtcdscopeError } from '../../../base/errors';
 import { yieldIfDue } from '../../../base/eventLoop';
 import { canBeEncoded, decodeBase64, looksLikePath } from '../../../keyspace/keyRecord';
-import type { DumpFormat, KeyDump } from '../../keyDump';
+import type { DumpFormat, DumpOptions, KeyDump } from '../../keyDump';
 import { createLineError } from './dumpedKeys';
 import { type DumpRecord, readRecords, toRecord } from './dumpRecords';
+import { FoundMarks } from './exportMarks';
 import { type DumpObject, JsonObjects } from './jsonObjects';
 import { readMap } from './mapDump';
 
@@ -16,15 +17,23 @@ interface JsonContent {
   /** True if the records are in a response of etcdctl. */
   readonly isResponse: boolean;
   readonly isIncomplete: boolean;
+  readonly marks: FoundMarks;
 }
 
-/** @throws EtcdscopeError `dump.invalid`, `dump.ambiguous`. */
-export async function parseJsonDump(text: string, stated: DumpFormat | undefined): Promise<KeyDump> {
+/** @throws EtcdscopeError `dump.invalid`, `dump.ambiguous`, `dump.partial`. */
+export async function parseJsonDump(text: string, { format: stated, partial }: DumpOptions): Promise<KeyDump> {
   const content = await readContent(text);
-  const { records, only, isIncomplete } = content;
+  const { records, only, isIncomplete, marks } = content;
+  if (stated === undefined) {
+    marks.refuseLaterVersion();
+  }
   const format = stated ?? recognizeFormat(content, text);
   if (format !== 'map') {
-    return { format, isIncomplete, ...readRecords(records, format) };
+    const read = readRecords(records, format);
+    if (!partial) {
+      marks.refusePartial(records.length);
+    }
+    return { format, isIncomplete: isIncomplete || marks.isIncomplete, prefix: marks.findPrefix(read.keys), ...read };
   }
   if (!only) {
     throw createLineError('map', records[1]?.line ?? 1, 'severalMaps');
@@ -34,6 +43,7 @@ export async function parseJsonDump(text: string, stated: DumpFormat | undefined
 
 async function readContent(text: string): Promise<JsonContent> {
   const records: DumpRecord[] = [];
+  const marks = new FoundMarks();
   let first: DumpObject | undefined;
   let objects = 0;
   let isResponse = false;
@@ -50,10 +60,11 @@ async function readContent(text: string): Promise<JsonContent> {
       isIncomplete = true;
     } else {
       records.push(toRecord(object));
+      marks.add(object);
     }
   }
   const isOnly = objects === 1 && records.length === 1 && !first?.isInList;
-  return { records, only: isOnly ? first : undefined, isResponse, isIncomplete };
+  return { records, only: isOnly ? first : undefined, isResponse, isIncomplete, marks };
 }
 
 function isEtcdctlResponse({ fields, isInList }: DumpObject): boolean {
@@ -64,7 +75,7 @@ function isEtcdctlResponse({ fields, isInList }: DumpObject): boolean {
   );
 }
 
-/** See `exportEnd`. */
+/** In version 1 of the format, an incomplete export ends with a line that has no key. */
 function isIncompleteMark({ fields: [field, other] }: DumpObject): boolean {
   return field?.name === 'incomplete' && field.kind === 'nested' && !other;
 }

@@ -7,8 +7,6 @@ import type { KeyDump } from '../../keyDump';
 import { createLineError, DumpedKeys, encodeText } from './dumpedKeys';
 import type { DumpField } from './jsonObjects';
 
-/** Characters. The parser takes about a second for each megabyte, and cannot pause. */
-const maxYamlLength = 8 * 1024 * 1024;
 /** Enough to name the line of a value that is not flat. */
 const maxNesting = 50;
 
@@ -37,9 +35,6 @@ export function readMap(fields: readonly DumpField[], format: 'map' | 'yaml', is
 
 /** @throws EtcdscopeError `dump.unsupported` for a text that is no map, and as {@link readMap}. */
 export function parseYamlDump(text: string, isStated: boolean): KeyDump {
-  if (text.length > maxYamlLength) {
-    throw new EtcdscopeError('dump.unsupported', { format: 'largeText' });
-  }
   const lines = new LineCounter();
   const findLine = (offset = 0) => lines.linePos(offset).line;
   const [document, second] = readDocuments(text, lines);

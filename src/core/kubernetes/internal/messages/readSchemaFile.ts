@@ -32,7 +32,9 @@ export async function readSchemaFile(path: string): Promise<MessageSchemaFile> {
     return { schema, messageNames, ...files };
   } catch (error) {
     const facts = hasCode(error, 'file.unreadable') ? error.facts : { reason: isProto ? 'notProto' : 'notDescriptors' };
-    throw new EtcdscopeError('file.unreadable', { path, ...facts, file: 'protobuf' }, { cause: error });
+    // An import gets only what is left of the limit.
+    const limit = 'limit' in facts ? maxBytes : undefined;
+    throw new EtcdscopeError('file.unreadable', { path, ...facts, limit, file: 'protobuf' }, { cause: error });
   }
 }
 

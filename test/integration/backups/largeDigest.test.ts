@@ -7,7 +7,7 @@ import { withEtcd } from '#test/support/etcd/withEtcd';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 
 describe('the digest of a large snapshot', () => {
-  it('is not checked for one key, which the answer says, but for an export and for JSON @slow', async () => {
+  it('is checked by every command @slow', async () => {
     const folder = temporaryFolder();
     const file = join(folder, 'large.db');
     await withEtcd({}, async ({ etcd, open }) => {
@@ -19,15 +19,9 @@ describe('the digest of a large snapshot', () => {
       await etcd.etcdctl(['snapshot', 'save', file]);
       const bytes = await readFile(file);
       await writeFile(file, bytes.fill(0, bytes.length - 32));
-      const read = await runCommandLine(['get', '/app/mode', '--snapshot', file]);
-      assert.match(`${read.code} ${read.stdout} ${read.stderr}`, /^0 on\s+The digest of the snapshot was not checked/);
-      const listed = await runCommandLine(['list', '/app/', '--snapshot', file, '-o', 'json']);
-      assert.equal(JSON.parse(listed.stdout).source.isDigestSkipped, true);
-      const space = await runCommandLine(['space', '--snapshot', file, '-o', 'json']);
-      assert.equal(JSON.parse(space.stdout).isDigestSkipped, true);
-      for (const command of ['export /app/', 'get /app/mode -o json']) {
+      for (const command of ['get /app/mode', 'get /app/mode -o json', 'list /app/', 'export /app/', 'space -o json']) {
         const { code, stderr } = await runCommandLine([...command.split(' '), '--snapshot', file]);
-        assert.match(`${code} ${stderr}`, /^1 The snapshot is corrupted/);
+        assert.match(`${code} ${stderr}`, /^1 The snapshot is corrupted/, command);
       }
     });
   });
