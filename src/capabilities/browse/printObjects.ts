@@ -6,9 +6,7 @@ import { EtcdscopeError } from '#core/base/errors';
 import { copiedText } from '#core/base/memory';
 import { visibleText } from '#core/base/visibleText';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
-import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import type { JsonValue } from '#core/kubernetes/json';
-import { isJsonObject, objectAt } from '#core/kubernetes/json';
 import { compileColumns, compileTemplate } from '#core/kubernetes/outputTemplates';
 import { renderJson } from '#core/kubernetes/renderValue';
 import { compressedObjectsText, compressedObjectText } from '#report/compressedTexts';
@@ -47,21 +45,11 @@ export function formatObject(format: KubectlFormat, read: ReadValue, input: GetI
   if (content.format === 'kubernetes-compressed') {
     context.completeness?.omit(compressedObjectText());
   }
-  const shown = withResourceVersion(read);
   if (format === 'yaml') {
-    return printed(read, yamlOf(shown, input));
+    return printed(read, yamlOf(content, input));
   }
   const hideManagedFields = !input.showManagedFields;
-  return printed(read, content.object === undefined ? recordJson(read) : renderJson(shown, { hideManagedFields }));
-}
-
-/** The API server adds this field when it reads an object. */
-function withResourceVersion({ content, keyValue, isObject }: ReadValue): DecodedValue {
-  if (!isObject || !isJsonObject(content.object)) {
-    return content;
-  }
-  const metadata = { ...objectAt(content.object, 'metadata'), resourceVersion: String(keyValue.modRevision) };
-  return { ...content, object: { ...content.object, metadata } };
+  return printed(read, content.object === undefined ? recordJson(read) : renderJson(content, { hideManagedFields }));
 }
 
 /** Yields the selected objects that can be decoded, and reports the others as gaps. */
@@ -136,7 +124,7 @@ async function* readTemplateData(source: Source, input: GetInput, context: RunCo
   const isList = named?.kind === 'directory';
   const reads = isList ? readObjects(source, named, input, context) : [await readNamedValue(source, input, context)];
   for await (const read of reads) {
-    const { object, problem } = withResourceVersion(read);
+    const { object, problem } = read.content;
     if (object === undefined) {
       // This explains a value that is encrypted.
       printed(read, '');

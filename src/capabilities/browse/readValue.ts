@@ -24,6 +24,7 @@ import { readerAt, readPlaintext, readShownContent } from '../keyContent';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { breaksList, chooseEditMode } from '../values/shared/documentFormat';
+import { withResourceVersion } from '../values/shared/resourceVersion';
 import type { GetInput } from './getInput';
 
 export interface ReadValue {
@@ -83,7 +84,8 @@ export async function readValue(
   // A concealed object is written anew, and would look intact.
   const isRewritten = context.conceal !== undefined && shown.kind !== undefined;
   const actual = isRewritten ? decodeValue(key, await readPlaintext(stored, context)) : shown;
-  const content = actual.problem ? { ...shown, problem: actual.problem } : shown;
+  const decoded = actual.problem ? { ...shown, problem: actual.problem } : shown;
+  const content = withResourceVersion(decoded, stored, reader.etcdPrefixes);
   const { provider, version = '', keyName = '' } = readAtRestNames(stored.value) ?? {};
   return {
     source: sourceFacts(source, revision),

@@ -214,11 +214,15 @@ export async function findReferencesInThread(
 /**
  * Like `readNodes`, but parses long texts in a thread. Also returns undefined if a text takes too much time or memory.
  */
-export async function readNodesInThread(text: string, language: EditLanguage): Promise<TextNode | undefined> {
+export async function readNodesInThread(
+  text: string,
+  language: EditLanguage,
+  maxLength = maxReferenceTextLength,
+): Promise<TextNode | undefined> {
   if (text.length <= maxAtOnce) {
     return readNodes(text, language);
   }
-  return text.length > maxReferenceTextLength ? undefined : unlessTooLarge(callThread('readNodes', text, language));
+  return text.length > maxLength ? undefined : unlessTooLarge(callThread('readNodes', text, language));
 }
 
 /**

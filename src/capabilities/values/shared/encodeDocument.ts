@@ -238,7 +238,7 @@ function newCreation(): { readonly uid: string; readonly time: string } {
 }
 
 /** Returns the language of a text that was typed or pasted, and not rendered from an object. */
-function languageOf(text: string): ObjectForm['language'] {
+export function languageOf(text: string): ObjectForm['language'] {
   return /^\s*\{/.test(text) ? 'json' : 'yaml';
 }
 
