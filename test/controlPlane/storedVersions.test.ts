@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { WriteHazards } from '#capabilities/values/shared/writeHazards';
+import { reviewWrites } from '#capabilities/values/shared/reviewWrites';
 import { bytesFromText } from '#core/base/bytes';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
@@ -82,8 +82,9 @@ describe('the gate, with a real API server', function () {
 
   async function isRefused(key: Uint8Array, value: Uint8Array): Promise<boolean> {
     const atRest = { open: async (_: unknown, plaintext: Uint8Array) => ({ plaintext }) };
-    const check = await WriteHazards.read({ reader: store, atRest, connectionId: '' }, [{ key, value }]);
-    return (await check.find()).some(({ isBlocking }) => isBlocking);
+    const target = { reader: store, atRest, connectionId: '', etcdPrefixes: store.etcdPrefixes };
+    const { remarks } = await reviewWrites(target, [{ key, value }], { origin: 'copied' });
+    return remarks.some(({ isHazard, level }) => isHazard && level !== 'warning');
   }
 
   it('lets through only what it can list, for each built-in kind with a wrong group, version and kind', async () => {

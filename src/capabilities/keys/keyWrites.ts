@@ -9,9 +9,10 @@ import type { MessageTypeOf } from '#core/kubernetes/messageType';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { type DesiredKey, type PlannedChange, planChanges } from '#core/writes/changePlan';
 import { rebaseIgnoringStatus } from '#core/writes/concurrentChanges';
+import { Generations } from '#core/writes/generations';
 import { withIdentities } from '#core/writes/objectIdentities';
 import { type ReturningChanges, returningChanges } from '#core/writes/returningChanges';
-import { hasApiServer, isReadByApiServer } from '#core/writes/runningApiServers';
+import { hasApiServer } from '#core/writes/runningApiServers';
 import { changeWords, unreadText } from '#report/changeWords';
 import { quoted } from '#report/keyInput';
 import { firstNames, keysText } from '#report/messageText';
@@ -21,7 +22,6 @@ import { type ClusterChange, noChange, questionOf, refusedChange } from '../clus
 import { describeWrite } from '../describeWrite';
 import { valueCodec } from '../encryption/shared/connectionCodec';
 import type { PlanTexts } from './applyPlan';
-import { firstUnreadable, formatNotes } from './formatNotes';
 import { hostNotes } from './hostNotes';
 import { type LeaseTimes, leaseWords, missingLeasesText } from './leaseNotes';
 import { applyWithNewLeases, findReplacedLeases, type NewLeaseOptions, offerNewLeases, planLeases } from './newLeases';
@@ -29,6 +29,7 @@ import { createdLocksLine, heldText, takenOverText, takeOver } from './runningPr
 import { type ChangedCluster, undoLine } from './shared/changedCluster';
 import { bypassLine, connectionLine, maxListedKeys } from './shared/changeLines';
 import { emptiedText, ownerlessText, recreatedText } from './shared/omittedObjects';
+import { writesOfPlan } from './shared/plannedWrites';
 import { canUndo } from './shared/undoableWrite';
 import { type GateOptions, gateChange, withWarnings } from './writeGate';
 
@@ -98,17 +99,8 @@ export async function keyWrites(
   const heldOverride = omitsHeld ? takeOver(() => planAgain({ overwriteLeased: true })) : undefined;
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });
-  const isRead = keepsUids || (await isReadByApiServer(store, exact.changes, { signal }));
-  const unreadable = isRead ? await firstUnreadable(cluster, exact.changes) : undefined;
-  if (unreadable) {
-    return refusedChange(
-      l10n.t(
-        'Nothing was written: {0} is not an object of this name in a version that the API server is known to read. Such a value can break the list of its resource.',
-        quoted(unreadable),
-      ),
-    );
-  }
-  const different = await withIdentities(exact.changes, store.etcdPrefixes, { codec, keepsUids });
+  const identified = await withIdentities(exact.changes, store.etcdPrefixes, { codec, keepsUids });
+  const different = await new Generations({ reader: store, codec }).continueAll(identified);
   const unchanged = exact.unchanged + exact.changes.length - different.length;
   const returning = keepsUids
     ? await returningChanges(
@@ -162,7 +154,6 @@ export async function keyWrites(
       ? l10n.t('Objects can get different uids than in the source. References between the written objects are updated.')
       : undefined,
     ...omitted,
-    ...(await formatNotes(store, written, { signal })),
     ...(await hostNotes(changes, typeOf, store.etcdPrefixes)),
   ].filter(line => line !== undefined);
   const plan = { ...returning, changes: written, unchanged, rebase: rebaseIgnoringStatus(codec) };
@@ -202,7 +193,8 @@ export async function keyWrites(
     cluster,
     {
       change,
-      writes: written,
+      writes: writesOfPlan(desired, all.changes, written),
+      origin: 'copied',
       without: isBlocked =>
         keyWrites(
           cluster,

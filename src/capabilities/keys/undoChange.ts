@@ -1,6 +1,9 @@
 import * as l10n from '@vscode/l10n';
+import { equalBytes } from '#core/base/bytes';
 import type { EtcdStore } from '#core/etcd/etcdStore';
+import { unlockValues } from '#core/etcd/valueLock';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { pathText } from '#core/kubernetes/json';
 import { type JournaledChange, runWithJournal } from '#core/writes/changeJournal';
 import type { FormerStates } from '#core/writes/formerStates';
 import { undoMove } from '#core/writes/moveKeys';
@@ -14,10 +17,14 @@ import { type Lines, questionOf } from '../clusterChange';
 import type { AtRest } from '../encryption/shared/atRestValues';
 import { valueCodec } from '../encryption/shared/connectionCodec';
 import type { ClusterSource } from '../source';
+import { isObjection, linesWithKeys, type Remark } from '../values/shared/remark';
+import type { CheckedWrite } from '../values/shared/reviewWrites';
 import { recoveryNote } from './recoveryNote';
 import { connectionLine } from './shared/changeLines';
 import { emptiedText, withoutOwnerText } from './shared/omittedObjects';
+import { writesOfUndo } from './shared/plannedWrites';
 import type { UndoableWrite } from './shared/undoableWrite';
+import { reviewOn } from './writeGate';
 
 /** What Undo needs from the front end. */
 export interface UndoTarget {
@@ -30,6 +37,8 @@ export interface UndoTarget {
    * @throws EtcdscopeError `cluster.replaced`, and the errors of connecting.
    */
   connect(): Promise<ClusterSource>;
+  /** Asks whether to write despite the remarks of the review. @throws EtcdscopeError `cancelled` if the user declines. */
+  confirmRemarks(lines: readonly string[]): Promise<void>;
 }
 
 /** Its level is `good` if everything was undone. Its sentence omits the error in `result.reason`. */
@@ -53,9 +62,18 @@ export function undoChange(target: UndoTarget, write: UndoableWrite): UndoChange
     task,
     apply: async ({ signal, writer }) => {
       const cluster = await target.connect();
+      const reviewed = { ...cluster, atRest: target.atRest };
+      const review = await reviewOn(reviewed, writesOfUndo(cluster.reader, write), { origin: 'former', signal });
+      if (review.remarks.length > 0) {
+        await target.confirmRemarks(linesWithKeys(review.remarks));
+      }
+      const isMergeAccepted = async (merged: CheckedWrite) => {
+        const { remarks } = await reviewOn(reviewed, [merged], { origin: 'former', signal });
+        return remarks.filter(isObjection).every(remark => review.remarks.some(each => isSameRemark(each, remark)));
+      };
       // The writer compares the connection with the settings that the question has named.
-      const store = await writer({ ...cluster, configuration });
-      const options = { states, signal, codec: valueCodec(target, connectionId) };
+      const store = unlockValues(await writer({ ...cluster, configuration }));
+      const options = { states, signal, codec: valueCodec(target, connectionId), isMergeAccepted };
       const result = await runWithJournal(store, journalEntry(connectionId, write, task), () =>
         takeBack({ store, reader: cluster.reader }, write, options),
       );
@@ -72,6 +90,11 @@ export function undoChange(target: UndoTarget, write: UndoableWrite): UndoChange
       };
     },
   };
+}
+
+function isSameRemark(one: Remark, other: Remark): boolean {
+  const hasSameKey = one.keys.some(key => other.keys.some(each => equalBytes(each, key)));
+  return hasSameKey && one.code === other.code && pathText(one.path) === pathText(other.path);
 }
 
 /**
@@ -117,8 +140,7 @@ async function takeBack(
   options: UndoOptions,
 ): Promise<UndoResult> {
   if (rewrite) {
-    const { states, signal } = options;
-    return undoRewrite({ reader, store }, rewrite.request, rewrite.report, { states, signal });
+    return undoRewrite({ reader, store }, rewrite.request, rewrite.report, options);
   }
   if (move) {
     const { moved, outcome, reason, unknown } = await undoMove(store, move.request, move.report, options);

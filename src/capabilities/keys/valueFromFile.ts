@@ -1,30 +1,24 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '#core/base/keyValue';
 import { readKey } from '#core/keyspace/readKey';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { isStatusUpdate, writeIgnoringStatus } from '#core/writes/concurrentChanges';
+import { Generations } from '#core/writes/generations';
 import { withIdentities } from '#core/writes/objectIdentities';
 import { expectedState } from '#core/writes/writeAttempts';
 import { quoted } from '#report/keyInput';
 import { shortened } from '#report/messageText';
 import type { ChangeQuestion, ClusterChange } from '../clusterChange';
-import { questionOf } from '../clusterChange';
-import type { WriteReview } from '../values/shared/reviewWrite';
-import { reviewWrite } from '../values/shared/reviewWrite';
-import type { CheckedWrite } from '../values/shared/writeHazards';
+import { questionOf, refusedChange } from '../clusterChange';
 import { singleOutcome } from './applyPlan';
 import { type ChangedCluster, objectReader } from './shared/changedCluster';
 import { bypassLine, connectionLine, plaintextRefusal } from './shared/changeLines';
+import { gateChange } from './writeGate';
 
 /** A file whose content replaces the value of a key. */
 export interface ValueFile {
   readonly path: string;
   readonly bytes: Uint8Array;
-}
-
-/** The questions about a value that follow the first one. Each throws `cancelled` if the user declines. */
-export interface ValueQuestions {
-  confirmHazards(write: CheckedWrite): Promise<void>;
-  confirmObjection(review: WriteReview): Promise<void>;
 }
 
 /** Returns the question before the content of a file replaces the value of a key. */
@@ -61,14 +55,17 @@ export function replacedValueText(key: Uint8Array): string {
  * Returns the change that writes the bytes of a file as they are, except that an object keeps its uid, and that
  * plaintext never replaces an encrypted value.
  */
-export function binaryValueChange(
+export async function binaryValueChange(
   cluster: ChangedCluster,
   shown: KeyValue,
   file: ValueFile,
-  questions: ValueQuestions,
-): ClusterChange {
+): Promise<ClusterChange> {
   const { key } = shown;
-  return {
+  const value = await prepareValue(cluster, shown, file.bytes);
+  if (!value) {
+    return refusedChange(plaintextRefusal(key));
+  }
+  const change: ClusterChange = {
     ...valueFileQuestion(cluster, key, file),
     apply: async ({ writer }) => {
       const store = await writer(cluster);
@@ -77,24 +74,20 @@ export function binaryValueChange(
       if (!before) {
         return { level: 'warning', sentence: changedKeyText(key) };
       }
-      const value = await prepareValue(current, before, file.bytes, questions);
-      if (!value) {
-        return { level: 'bad', sentence: plaintextRefusal(key) };
-      }
       const written = await writeIgnoringStatus(objectReader(current), before, state =>
         store.put(key, value, expectedState(state)),
       );
       return singleOutcome(cluster, key, { ...written, value }, replacedValueText(key));
     },
   };
+  return gateChange(cluster, { change, writes: [{ key, value, before: shown }], origin: 'edited' });
 }
 
-/** Returns the bytes to store, after the questions about them; undefined if they must be encrypted and cannot be. */
+/** Returns the bytes to store; undefined if they must be encrypted and cannot be. */
 async function prepareValue(
   cluster: ChangedCluster,
   before: KeyValue,
   bytes: Uint8Array,
-  questions: ValueQuestions,
 ): Promise<Uint8Array | undefined> {
   const { atRest, configuration, etcdPrefixes } = cluster;
   const { reader, codec } = objectReader(cluster);
@@ -104,19 +97,15 @@ async function prepareValue(
     codec,
     keepsUids: true,
   });
-  const value = change?.value ?? before.value;
-  const edited = await atRest.open(target, value);
-  const stored = await atRest.open(target, before.value);
+  const value = await new Generations({ reader, codec }).continue(
+    { key, value: change?.value ?? before.value },
+    before.value,
+  );
+  const { protection } = await atRest.open(target, before.value);
   // A value that was saved to a file can be loaded again without the key that decrypts it.
-  if (edited.protection?.kind === 'locked') {
-    await questions.confirmHazards({ key, value, before });
-  } else {
-    const values = { edited: edited.plaintext, stored: stored.plaintext };
-    await questions.confirmObjection(await reviewWrite({ atRest, reader }, target, values, etcdPrefixes));
-  }
-  if (edited.protection || !stored.protection) {
+  if (isEncryptedAtRest(value) || !protection) {
     return value;
   }
-  const sealed = await atRest.seal(target, value, { replaces: stored.protection, keepsKey: true });
+  const sealed = await atRest.seal(target, value, { replaces: protection, keepsKey: true });
   return sealed.encryption ? sealed.value : undefined;
 }

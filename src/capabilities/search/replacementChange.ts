@@ -4,12 +4,13 @@ import type { CallOptions } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { AppliedChange } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
+import { Generations } from '#core/writes/generations';
 import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '#core/writes/rewriteValues';
 import { keysText, numberText } from '#report/messageText';
 import type { ApplyContext } from '../clusterChange';
 import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '../clusterChange';
 import { groupSentences, type OutcomeGroup } from '../keys/outcomeSentences';
-import { type ChangedCluster, undoLine, withReason } from '../keys/shared/changedCluster';
+import { type ChangedCluster, objectReader, undoLine, withReason } from '../keys/shared/changedCluster';
 import { bypassLine, connectionLine } from '../keys/shared/changeLines';
 import { writesOfRewrite } from '../keys/shared/plannedWrites';
 import { maxUndoBytes, rangeAround } from '../keys/shared/undoableWrite';
@@ -34,7 +35,7 @@ export async function replacementChange(
   cluster: ChangedCluster,
   request: ConfirmedReplacements,
   {
-    rewrite,
+    rewrite: replace,
     reader,
     notes,
   }: { readonly rewrite: Rewrite; readonly reader: () => Promise<KeyspaceReader>; readonly notes: Lines },
@@ -57,6 +58,7 @@ export async function replacementChange(
   });
   const apply = async ({ signal, progress, writer }: ApplyContext): Promise<ChangeOutcome> => {
     const sides = { store: await writer(cluster), reader: await reader() };
+    const rewrite = withGenerations(replace, new Generations(objectReader(cluster, sides.store)));
     const report = await runWithJournal(sides.store, { connectionId: configuration.id, task, keys, count }, () =>
       rewriteValues(sides, request, rewrite, {
         signal,
@@ -85,8 +87,15 @@ export async function replacementChange(
       undo: changed + unknown.length > 0 ? { range, revision: [...revisions].at(-1) ?? 0n, ...written } : undefined,
     };
   };
-  const writes = writesOfRewrite(await reader(), request, rewrite);
-  return gateChange(cluster, { change: { ...question, task, apply }, writes }, options);
+  const writes = writesOfRewrite(await reader(), request, replace);
+  return gateChange(cluster, { change: { ...question, task, apply }, writes, origin: 'edited' }, options);
+}
+
+function withGenerations(replace: Rewrite, generations: Generations): Rewrite {
+  return async before => {
+    const value = await replace(before);
+    return typeof value === 'object' ? generations.continue({ key: before.key, value }, before.value) : value;
+  };
 }
 
 /** Keys that are missing at the end were deleted by other clients, or no longer have the text. */

@@ -2,3 +2,4 @@
 export { brokenSentence } from './brokenSentence';
 export { readDefinition, readNames } from './clusterObjects';
 export { editProblemSentence } from './editProblemSentence';
+export { successorOf } from './objectRemarks';

@@ -7,7 +7,7 @@ import { type ObjectText, unquoted } from './objectText';
 import { scalarText } from './proposals';
 
 export interface QuickFix {
-  readonly kind: 'replace' | 'quote' | 'unquote' | 'dash' | 'generation';
+  readonly kind: 'replace' | 'quote' | 'unquote' | 'dash';
   readonly place: LinePart;
   readonly text: string;
 }
@@ -47,8 +47,6 @@ export function quickFixesAt(text: ObjectText, root: FieldShape, line: number, c
     }
     case 'wrongType':
       return shape && entry.children.length === 0 ? retyped(shape, place, written) : [];
-    case 'generation':
-      return /^\d{1,18}$/.test(written) ? [{ kind: 'generation', place, text: String(BigInt(written) + 1n) }] : [];
     default:
       return [];
   }

@@ -16,6 +16,7 @@ import type { AppliedChange, ApplyOptions } from './applyChanges';
 import type { DesiredKey, PlannedChange } from './changePlan';
 import { planChanges } from './changePlan';
 import { isUnchangedSinceShown, rebaseIgnoringStatus } from './concurrentChanges';
+import { Generations } from './generations';
 import { applyReturning } from './internal/restoration/applyReturning';
 import type { ClaimedVolumes } from './internal/restoration/claimedVolumes';
 import type { ReturningKey, ReturnPlan } from './internal/restoration/planReturn';
@@ -24,7 +25,7 @@ import type { ObjectLinks } from './objectLinks';
 import { readObjectLinks } from './objectLinks';
 import { readFormerStates, usableStates } from './usableStates';
 import type { ValueCodec } from './valueCodec';
-import { valueToWrite, withLaterGeneration } from './valueToWrite';
+import { valueToWrite } from './valueToWrite';
 
 /** A key to restore. */
 export interface FormerKey {
@@ -179,6 +180,7 @@ async function listChanges(
   const overwritten = new Map(
     (await planChanges(store, overwriting, { signal })).changes.map(change => [keyText(change.key), change]),
   );
+  const generations = new Generations({ reader: store, codec });
   const changes: PlannedChange[] = [];
   const conflicts: AppliedChange[] = [];
   for (const [planned, desired] of wanted) {
@@ -187,10 +189,7 @@ async function listChanges(
       ? overwritten.get(keyText(key))
       : { ...desired, lease: desired.lease ?? 0n };
     if (change && (await isExpected({ reader: store, codec }, planned, change.before))) {
-      const { value, before } = change;
-      changes.push(
-        value && before ? { ...change, value: await withLaterGeneration(codec, { key, value }, before.value) } : change,
-      );
+      changes.push(await generations.continueChange(change));
     } else if (change) {
       conflicts.push({ change, outcome: 'conflict', conflict: key });
     }

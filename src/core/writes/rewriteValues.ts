@@ -5,10 +5,12 @@ import { digestOfValue } from '../base/checksums';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd/etcdStore';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import { placeOfStoredKey } from '../kubernetes/registryObjects';
 import type { AppliedChange, LeftReason } from './applyChanges';
 import type { PlannedChange } from './changePlan';
 import { withCurrentStates, withoutValue } from './changePlan';
 import { FormerStates } from './formerStates';
+import { Generations } from './generations';
 import type { PagesOptions, PagesReport } from './internal/changePages';
 import { changePages } from './internal/changePages';
 import { keyPagesBelow, readKeyPages } from './keyPages';
@@ -17,6 +19,7 @@ import { checkHistory } from './knownStates';
 import { maxKnown } from './moveKeys';
 import { settleChanges } from './settleChanges';
 import type { UndoOptions, UndoResult } from './undo';
+import { plainCodec } from './valueCodec';
 
 /**
  * Returns the new value of a key; undefined if it keeps its value, and `skipped` if finding it out takes too long.
@@ -103,29 +106,32 @@ export async function undoRewrite(
   { reader, store }: { readonly reader: KeyspaceReader; readonly store: EtcdStore },
   { keys, prefix, revision }: RewriteRequest,
   { revisions: written, unknown, known, changed }: Omit<RewriteReport, 'applied'>,
-  { states = new FormerStates(), signal }: Pick<UndoOptions, 'states' | 'signal'> = {},
+  { states = new FormerStates(), codec = plainCodec, signal }: Pick<UndoOptions, 'states' | 'codec' | 'signal'> = {},
 ): Promise<UndoResult> {
   const options = { signal } as CallOptions;
   await checkHistory(store, known, options);
   const settled = await settleChanges(store, unknown, options);
   const revisions = new Set([...written, ...settled.map(each => each.revision)]);
   const confirmed = settled.filter(each => each.revision !== undefined).length;
-  /** The current states of the keys of one page, without their values. */
+  /** The current states of the keys of one page. */
   const current = new Map<string, KeyValue | undefined>();
   async function* pages(): AsyncGenerator<readonly KeyValue[]> {
     const past = { ...options, revision };
     for await (const former of prefix ? keyPagesBelow(reader, prefix, past) : readKeyPages(reader, keys, past)) {
       current.clear();
-      for await (const [{ key }, state] of withCurrentStates(reader, former, { signal, keysOnly: true })) {
+      // Only the generation of an object depends on the current value.
+      const keysOnly = !former.some(({ key }) => placeOfStoredKey(key, reader.etcdPrefixes));
+      for await (const [{ key }, state] of withCurrentStates(reader, former, { signal, keysOnly })) {
         current.set(hexFromBytes(key), state);
       }
       yield former;
     }
   }
-  const plan = ({ key, value, lease }: KeyValue): PlannedChange | undefined => {
+  const generations = new Generations({ reader, codec });
+  const plan = async ({ key, value, lease }: KeyValue): Promise<PlannedChange | undefined> => {
     const before = current.get(hexFromBytes(key));
     return before && revisions.has(states.revisionOf(before))
-      ? { key, value, lease, before: withoutValue(before) }
+      ? { key, value: await generations.continue({ key, value }, before.value), lease, before: withoutValue(before) }
       : undefined;
   };
   const didChange = ({ key, modRevision }: KeyValue, _change: PlannedChange, restored: bigint) =>

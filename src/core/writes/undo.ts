@@ -1,6 +1,6 @@
 /** Undoes a change. */
 
-import { equalBytes, hexFromBytes } from '../base/bytes';
+import { hexFromBytes } from '../base/bytes';
 import type { EtcdscopeError } from '../base/errors';
 import { hasCode, isEtcdscopeError } from '../base/errors';
 import { prefixRange } from '../base/keyRange';
@@ -13,6 +13,7 @@ import { applyChanges } from './applyChanges';
 import type { ChangePlan, PlannedChange } from './changePlan';
 import { planChanges } from './changePlan';
 import { FormerStates } from './formerStates';
+import { Generations } from './generations';
 import { applyReturning } from './internal/restoration/applyReturning';
 import { emptiedClaims } from './internal/restoration/claimedVolumes';
 import { replaceUids } from './internal/restoration/replaceUids';
@@ -95,6 +96,8 @@ export interface UndoOptions extends CallOptions {
   readonly states?: FormerStates;
   /** Without it, encrypted objects return as they were, also if their owners have new uids. */
   readonly codec?: ValueCodec;
+  /** Reviews the result for an object that others have changed since. An object that it refuses is a conflict. */
+  readonly isMergeAccepted?: (merged: PlannedChange) => Promise<boolean>;
 }
 
 /**
@@ -105,8 +108,10 @@ export interface UndoOptions extends CallOptions {
 export async function undoChanges(
   store: EtcdStore,
   report: Pick<ChangeReport, 'changes'>,
-  { states = new FormerStates(), ...options }: UndoOptions = {},
+  { states = new FormerStates(), isMergeAccepted, ...options }: UndoOptions = {},
 ): Promise<UndoResult> {
+  const { codec = plainCodec } = options;
+  const generations = new Generations({ reader: store, codec });
   await settleEarlierUndo(store, states, options);
   const changes = await settleChanges(store, report.changes, options);
   const written = changes.filter(applied => reversed(applied).length > 0);
@@ -114,7 +119,8 @@ export async function undoChanges(
   const planned = undoOf({ changes: written }).changes.map(change => changeWithUids(change, states.uids));
   const { changes: current } = await planChanges(store, planned, options);
   const found = new Map(current.map(({ key, before }) => [hexFromBytes(key), before]));
-  const pending = written.flatMap((done, index) => {
+  const pending: { done: AppliedChange; isUnfinished: boolean | undefined; change: PlannedChange }[] = [];
+  for (const [index, done] of written.entries()) {
     const change = planned[index] as PlannedChange;
     const name = hexFromBytes(change.key);
     const state = found.get(name);
@@ -123,15 +129,16 @@ export async function undoChanges(
       state &&
       change.before &&
       states.revisionOf(state) === states.revisionOf(change.before) &&
-      equalBytes(state.value, change.before.value);
+      (await generations.isSameExceptGeneration(change.before, state.value));
     // An Undo that was interrupted can have brought back objects that still lack their owners.
     const former = done.change.before;
     const isUnfinished = state && former && !change.before && states.revisionOf(state) === states.revisionOf(former);
     const isRestored = !found.has(name) && !change.movedFrom;
-    return isRestored
-      ? []
-      : [{ done, isUnfinished, change: isSame || isUnfinished ? { ...change, before: state } : change }];
-  });
+    if (!isRestored) {
+      const next = await generations.continueChange(isSame || isUnfinished ? { ...change, before: state } : change);
+      pending.push({ done, isUnfinished, change: next });
+    }
+  }
   // Of a key that exists, the write itself compares the value.
   const deleted = pending.filter(({ change }) => !change.before).map(({ done }) => done);
   await checkHistory(store, deleted.flatMap(stateBefore), options);
@@ -139,8 +146,9 @@ export async function undoChanges(
   const returning = await returningChanges(store, [...pending, ...claims], options);
   states.addUids(returning.uids);
   const changesNow = returning.changes.map(({ change }) => change);
-  const plan = { ...returning, changes: changesNow, unchanged: 0, rebase: undoingFields(options.codec ?? plainCodec) };
-  const applied = await applyReturning(store, plan, { codec: plainCodec, ...options });
+  const rebase = undoingFields(codec, generations, isMergeAccepted);
+  const plan = { ...returning, changes: changesNow, unchanged: 0, rebase };
+  const applied = await applyReturning(store, plan, { ...options, codec });
   const left = returning.changes
     .filter((_, index) => applied.changes[index]?.outcome !== 'done' || applied.changes[index].lacksOwner)
     .map(({ done }) => done);

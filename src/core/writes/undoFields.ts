@@ -1,22 +1,28 @@
 import { throwUnless } from '../base/errors';
 import type { DecodedValue } from '../kubernetes/decodedValue';
 import { decodeValue } from '../kubernetes/decodeValue';
-import { equalJson, fieldAt, type JsonObject, numberAt, objectAt, textAt, withValueAt } from '../kubernetes/json';
+import { equalJson, fieldAt, type JsonObject, objectAt, textAt, withValueAt } from '../kubernetes/json';
 import { mergeChanges } from '../kubernetes/mergeChanges';
-import { hasSameDesiredState } from '../kubernetes/omittedFields';
 import { renderJson } from '../kubernetes/renderValue';
-import { encodeEditInThread, mergeTextInThread, validateInThread } from '../kubernetes/textThread';
+import { encodeEditInThread, mergeTextInThread } from '../kubernetes/textThread';
 import { kubernetesTime, withManager } from '../kubernetes/withManager';
-import type { ChangeRebase } from './changePlan';
+import type { ChangeRebase, PlannedChange } from './changePlan';
 import { kubernetesObject, rebaseIgnoringStatus } from './concurrentChanges';
+import { type Generations, templateGenerationPath } from './generations';
 import { findLifecycleChange } from './lifecycleChange';
 import { changedValue, type ValueCodec } from './valueCodec';
 
 /**
  * Returns the rule by which Undo treats objects that others have written since: it takes back its own fields, and keeps
  * all other changes. An object that was created is deleted only if at most its status has changed.
+ * @param isAccepted Reviews the result. Changes of different fields can depend on each other, as a mount does on its
+ * volume.
  */
-export function undoingFields(codec: ValueCodec): ChangeRebase {
+export function undoingFields(
+  codec: ValueCodec,
+  generations: Generations,
+  isAccepted?: (merged: PlannedChange) => Promise<boolean>,
+): ChangeRebase {
   return async (change, current) => {
     const { key, before: written, value: former } = change;
     if (!written || !former) {
@@ -27,10 +33,12 @@ export function undoingFields(codec: ValueCodec): ChangeRebase {
     }
     const decode = async (value: Uint8Array) => decodeValue(key, await codec.plaintextOf(key, value));
     const reverted = await revertFields(await decode(written.value), await decode(former), await decode(current.value));
-    if (!reverted || reverted.conflicts.length > 0 || (await reverted.isRefused())) {
+    if (!reverted || reverted.conflicts.length > 0) {
       return undefined;
     }
-    return { ...change, before: current, value: await changedValue(codec, current, () => reverted.plaintext) };
+    const value = await changedValue(codec, current, () => reverted.plaintext);
+    const merged = await generations.continueChange({ ...change, before: current, value });
+    return !isAccepted || (await isAccepted(merged)) ? merged : undefined;
   };
 }
 
@@ -39,8 +47,6 @@ export interface RevertedFields {
   readonly plaintext: Uint8Array;
   /** The fields of the write that have been changed again since. In `plaintext`, they have their former values too. */
   readonly conflicts: readonly string[];
-  /** Returns true if Kubernetes would refuse the result because of what others have changed since. */
-  isRefused(): Promise<boolean>;
 }
 
 /**
@@ -59,15 +65,14 @@ export async function revertFields(
   }
   const [old, mine] = await mergeFiles(base, keepRecords(wanted, base, theirs), theirs);
   const { object, conflicts } = mergeChanges(old, mine, theirs, undefined, { keepsLaterEntries: true });
-  const isRefused = () => isNewlyRefused([mine, base], [object, theirs]);
   if (equalJson(object, theirs)) {
-    return { plaintext: current.value, conflicts, isRefused };
+    return { plaintext: current.value, conflicts };
   }
-  const recorded = withManager(theirs, raiseGeneration(object, theirs), kubernetesTime());
+  const recorded = withManager(theirs, object, kubernetesTime());
   const plaintext = await encodeEditInThread(current, renderJson({ ...current, object: recorded }), 'json').catch(
     error => void throwUnless(error, 'edit.invalid'),
   );
-  return plaintext && { plaintext, conflicts, isRefused };
+  return plaintext && { plaintext, conflicts };
 }
 
 /**
@@ -79,8 +84,9 @@ function keepRecords(wanted: JsonObject, base: JsonObject, theirs: JsonObject): 
     ['status'],
     ['metadata', 'annotations', 'kubectl.kubernetes.io/last-applied-configuration'],
   ].filter(path => !equalJson(fieldAt(base, path), fieldAt(theirs, path)));
-  const paths = [['metadata', 'managedFields'], ['metadata', 'generation'], ...rewritten];
-  return paths.reduce((object, path) => objectAt(withValueAt(object, path, fieldAt(base, path))), wanted);
+  const paths = [['metadata', 'managedFields'], ['metadata', 'generation'], templateGenerationPath, ...rewritten];
+  const differing = paths.filter(path => !equalJson(fieldAt(wanted, path), fieldAt(base, path)));
+  return differing.reduce((object, path) => objectAt(withValueAt(object, path, fieldAt(base, path))), wanted);
 }
 
 /** A ConfigMap can have thousands of entries, and a merge can take a second. */
@@ -108,23 +114,4 @@ async function mergeFiles(
     }
   }
   return result;
-}
-
-/** Controllers ignore a generation that they have already seen. */
-function raiseGeneration(object: JsonObject, stored: JsonObject): JsonObject {
-  const generation = numberAt(stored, 'metadata', 'generation');
-  if (!generation || hasSameDesiredState(object, stored)) {
-    return object;
-  }
-  return objectAt(withValueAt(object, ['metadata', 'generation'], generation + 1));
-}
-
-type Update = readonly [object: JsonObject, stored: JsonObject];
-
-/** Changes of different fields can depend on each other, as a mount does on its volume. */
-async function isNewlyRefused(alone: Update, merged: Update): Promise<boolean> {
-  const refusals = async ([object, stored]: Update) =>
-    (await validateInThread(object, stored, undefined)).refusals.map(({ code, path }) => `${code} ${path}`);
-  const known = await refusals(alone);
-  return (await refusals(merged)).some(refusal => !known.includes(refusal));
 }

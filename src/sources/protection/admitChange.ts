@@ -8,6 +8,7 @@ import { mayBeProduction, refuseIfReadOnly, unknownProtectionError, withProtecti
 import type { ClusterSource } from '#capabilities/source';
 import { EtcdscopeError } from '#core/base/errors';
 import type { EtcdStore } from '#core/etcd/etcdStore';
+import { lockValues } from '#core/etcd/valueLock';
 import { writerKey } from '#core/etcd/writerKey';
 import { type ConnectionConfiguration, describeAddress } from '#report/connectionConfiguration';
 import { decideProtection } from './decideProtection';
@@ -23,10 +24,10 @@ export interface ChangeRequest {
   readonly isConfirmedForProduction: boolean;
 }
 
-/** Returns the store that changes a cluster. Throws as {@link admitChange} does. */
+/** Returns the store that changes a cluster. It writes no value without a review. Throws as {@link admitChange} does. */
 export async function grantWriter({ configuration, store }: ClusterSource, request: ChangeRequest): Promise<EtcdStore> {
   await admitChange(configuration, membershipOf(store), request);
-  return store[writerKey];
+  return lockValues(store[writerKey]);
 }
 
 /**

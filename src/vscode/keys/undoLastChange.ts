@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Lines } from '#capabilities/clusterChange';
 import { type UndoOutcome, undoChange } from '#capabilities/keys/index';
-import { writesOfUndo } from '#capabilities/keys/shared/plannedWrites';
 import type { ClusterSource } from '#capabilities/source';
 import { isObjectKey } from '#capabilities/values/shared/documentFormat';
 import { presentItems } from '#core/base/collections';
@@ -20,7 +19,7 @@ import { connectionOfActiveTab } from '../shared/panels/openTabs';
 import type { Services } from '../shared/services';
 import { selectedTarget } from '../shared/targets/commandTarget';
 import { askToApply, type ConfirmedChange, requireGeneration } from '../shared/writes/confirmChange';
-import { confirmHazards } from '../shared/writes/confirmHazards';
+import { confirmRemarks } from '../shared/writes/confirmObjection';
 import type { RecentWrite, RecentWrites } from '../shared/writes/recentWrites';
 import { untilSettled } from '../shared/writes/settleWrites';
 import { isAllSaved } from '../shared/writes/unsavedKey';
@@ -60,7 +59,11 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   }
   const places = write.applied?.map(({ change: { key } }) => ({ key })) ?? [range];
   const connect = () => connectToWritten(services, write);
-  const change = undoChange({ configuration, atRest, states: recentWrites.statesOf(connectionId), connect }, write);
+  const states = recentWrites.statesOf(connectionId);
+  const change = undoChange(
+    { configuration, atRest, states, connect, confirmRemarks: lines => confirmRemarks(configuration, lines) },
+    write,
+  );
   const start = isAllSaved(connectionId, places) && (await askToApply(services, change, { skipsDialog: !isLast }));
   if (!start) {
     // It can still be undone.
@@ -97,11 +100,8 @@ async function runUndo(
   const { connectionId, range, move } = write;
   const undo = () => withCancellableProgress(task, (_report, signal) => start({ signal }));
   try {
-    const { store, reader } = await connectToWritten(services, write);
+    const { store } = await connectToWritten(services, write);
     await untilSettled(connectionId, store);
-    await withCancellableProgress(task, (_report, signal) =>
-      confirmHazards(services, connectionId, writesOfUndo(reader, write), { signal }),
-    );
     if (!move) {
       return await undo();
     }

@@ -13,6 +13,7 @@ import {
 import type { ChangedCluster } from '#capabilities/keys/shared/changedCluster';
 import { maxValueFileBytes } from '#capabilities/keys/shared/changedCluster';
 import { mayBeProduction } from '#capabilities/protection';
+import { outdatedTextSentences, withResourceVersionLine } from '#capabilities/values/shared/resourceVersion';
 import { equalBytes, textFromBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
 import { keyText } from '#core/keyspace/keyText';
@@ -25,8 +26,6 @@ import type { Services } from '../shared/services';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { confirmedFiles } from '../shared/values/confirmedFiles';
 import { clusterToChange, confirmAndApply, confirmed, requireSameCluster } from '../shared/writes/confirmChange';
-import { confirmHazards } from '../shared/writes/confirmHazards';
-import { confirmObjection } from '../shared/writes/confirmObjection';
 import { existingKey, givenKey } from './givenKey';
 
 /** Milliseconds. */
@@ -52,10 +51,15 @@ export async function saveValue({ connections }: Services, row: unknown): Promis
   }
   const { revision } = target;
   const title = l10n.t('Save Value to File');
-  const stored = await existingKey(await connections.reader(target.connectionId), target);
+  const reader = await connections.reader(target.connectionId);
+  const stored = await existingKey(reader, target);
   const shown = await vscode.workspace.fs.readFile(uriFromKey(target, { revision }));
   const formats = [
-    { label: l10n.t('As in the Editor'), description: l10n.t('decoded text'), bytes: shown },
+    {
+      label: l10n.t('As in the Editor'),
+      description: l10n.t('decoded text'),
+      bytes: withResourceVersionLine(shown, stored, reader.etcdPrefixes),
+    },
     { label: l10n.t('As Stored'), description: l10n.t('every byte, for etcdctl put'), bytes: stored.value },
   ];
   const format = equalBytes(stored.value, shown)
@@ -105,7 +109,7 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
     if (textFromBytes(file.bytes)?.includes('\0') === false) {
       await loadText(services, cluster, shown, file);
     } else {
-      await loadBytes(services, cluster, shown, file);
+      await confirmAndApply(services, cluster, await binaryValueChange(cluster, shown, file));
     }
   } catch (error) {
     throw errorAbout(error, target);
@@ -136,6 +140,11 @@ async function chooseValueFile(): Promise<ValueFile | undefined> {
 async function loadText(services: Services, cluster: ChangedCluster, shown: KeyValue, file: ValueFile): Promise<void> {
   const { key } = shown;
   const connectionId = cluster.configuration.id;
+  const outdated = await outdatedTextSentences(cluster.store, { key, text: file.bytes, current: shown }, {});
+  if (outdated.length > 0) {
+    void showInformationMessage(outdated.join(' '));
+    return;
+  }
   if (!(await confirmed(valueFileQuestion(cluster, key, file)))) {
     return;
   }
@@ -159,13 +168,4 @@ async function loadText(services: Services, cluster: ChangedCluster, shown: KeyV
   };
   const note = await recoveryNote([shown], cluster.etcdPrefixes);
   await (await services.recentWrites()).join(connectionId, save, () => replacedValueText(key), note);
-}
-
-async function loadBytes(services: Services, cluster: ChangedCluster, shown: KeyValue, file: ValueFile): Promise<void> {
-  const { configuration, etcdPrefixes } = cluster;
-  const change = binaryValueChange(cluster, shown, file, {
-    confirmHazards: write => confirmHazards(services, configuration.id, [write]),
-    confirmObjection: review => confirmObjection(configuration, shown.key, review, etcdPrefixes),
-  });
-  await confirmAndApply(services, cluster, change);
 }

@@ -6,7 +6,7 @@ import type { ChangedCluster } from '#capabilities/keys/shared/changedCluster';
 import { keyWrite } from '#capabilities/keys/shared/putCapability';
 import { parseTimeToLive } from '#capabilities/keys/shared/timeToLive';
 import type { ClusterSource } from '#capabilities/source';
-import type { WriteReview } from '#capabilities/values/shared/reviewWrite';
+import type { WriteReview } from '#capabilities/values/shared/reviewWrites';
 import { bytesFromText, equalBytes } from '#core/base/bytes';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
@@ -186,9 +186,9 @@ function planPut(
   { value, ttl }: PutDraft,
   before: KeyValue | undefined,
 ): Promise<ClusterChange> {
-  const { configuration, etcdPrefixes } = cluster;
+  const { configuration } = cluster;
   const interactive = {
-    confirmObjection: (review: WriteReview) => confirmObjection(configuration, key, review, etcdPrefixes),
+    confirmObjection: (review: WriteReview) => confirmObjection(configuration, key, review),
   };
   const seconds = parseTimeToLive(ttl ?? '');
   const lease = seconds === undefined ? undefined : { seconds };

@@ -10,7 +10,7 @@ import assert from 'node:assert/strict';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeDocument } from '#capabilities/values/shared/encodeDocument';
-import { reviewWrite } from '#capabilities/values/shared/reviewWrite';
+import { reviewWrites } from '#capabilities/values/shared/reviewWrites';
 import { bytesFromText } from '#core/base/bytes';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { shapeOfKind } from '#core/kubernetes/fieldShapes';
@@ -54,7 +54,12 @@ export async function run([size = '5000']: readonly string[] = []): Promise<void
       cursor && proposalsAt(shapeOfKind('apps/v1', 'Deployment'), cursor).some(({ label }) => label === 'image'),
     );
   });
-  const source = { reader: undefined, atRest: { open: async () => assert.fail() } };
+  const source = {
+    reader: undefined,
+    atRest: { open: async () => assert.fail() },
+    connectionId: '',
+    etcdPrefixes: registryPrefixes,
+  };
   // As the editor does at the first key. With the pause of `measure`, these are its 200 ms.
   void prepareValidation();
   await sleep(180);
@@ -62,7 +67,9 @@ export async function run([size = '5000']: readonly string[] = []): Promise<void
     const typed = text.replace('app: large', `app: not a label ${round}`);
     const form = { language: 'yaml', hideManagedFields: true } as const;
     const edited = await encodeDocument({ target, content: bytesFromText(typed), form }, stored, registryPrefixes);
-    const [remark] = (await reviewWrite(source, target, { edited, stored }, registryPrefixes)).remarks;
+    const [remark] = (
+      await reviewWrites(source, [{ key: target.key, value: edited, before: { value: stored } }], { origin: 'draft' })
+    ).remarks;
     assert.ok(remark?.level === 'refused' && new ObjectText(typed).placeOf(remark.path).line > 0);
   });
 }

@@ -5,6 +5,7 @@ import { type ChangedCluster, objectReader, writableCluster } from '#capabilitie
 import { keyDeletion, prefixDeletion } from '#capabilities/keys/shared/deletionChanges';
 import { keyMove } from '#capabilities/keys/shared/keyMoves';
 import { singleWrite } from '#capabilities/keys/shared/undoableWrite';
+import { undoChange } from '#capabilities/keys/undoChange';
 import { clusterSource } from '#capabilities/source';
 import { bytesFromText, emptyBytes, equalBytes } from '#core/base/bytes';
 import { throwUnless } from '#core/base/errors';
@@ -12,9 +13,9 @@ import type { KeyValue } from '#core/base/keyValue';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { type FieldPath, type JsonValue, listAt } from '#core/kubernetes/json';
+import { FormerStates } from '#core/writes/formerStates';
 import { replaceUids } from '#core/writes/internal/restoration/replaceUids';
 import { carryOutRestoration, planRestoration } from '#core/writes/restoration';
-import { undoChanges } from '#core/writes/undo';
 import { applyNow } from '#test/support/applyNow';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/startEtcd';
 import { storedKeys } from '#test/support/kubernetesA';
@@ -29,6 +30,7 @@ describe('changes of an object that others write while the question is open', fu
   let store: EtcdStore;
   let cluster: ChangedCluster;
   let shown: KeyValue;
+  const states = new FormerStates();
 
   before(async () => {
     etcd = await startEtcd();
@@ -99,11 +101,32 @@ describe('changes of an object that others write while the question is open', fu
     }
   });
 
-  /** Returns a function that undoes everything since the start of the test. */
-  async function recordWrite() {
+  /** Returns a function that undoes a write, by default everything since the start of the test. */
+  async function recordWrite(before = shown) {
     const { value, modRevision: revision } = await read();
-    return () => undoChanges(store, { changes: singleWrite(key, { before: shown, value, revision }).applied ?? [] });
+    const target = { ...cluster, states, connect: async () => cluster, confirmRemarks: async () => assert.fail() };
+    const change = undoChange(target, singleWrite(key, { before, value, revision }));
+    return async () => (await applyNow(change))?.result ?? assert.fail();
   }
+
+  it('Undo raises the generation, and can then undo the write before', async () => {
+    const generation = Number(await field('metadata.generation'));
+    await set('spec.replicas', 4);
+    const undoFirst = await recordWrite();
+    const first = await read();
+    await set('spec.replicas', 5);
+    const undoSecond = await recordWrite(first);
+    for (const [undo, replicas, raised] of [
+      [undoSecond, 4, 1],
+      [undoFirst, 3, 2],
+    ] as const) {
+      assert.equal((await undo()).restored, 1);
+      assert.deepEqual(
+        [await field('spec.replicas'), Number(await field('metadata.generation'))],
+        [replicas, generation + raised],
+      );
+    }
+  });
 
   it('Undo takes back its own fields only', async () => {
     await set('metadata.labels.mine', 'yes');

@@ -76,10 +76,8 @@ describe('changes that must not be carried out', function () {
   });
 
   it('the bytes of a file replace only the value that was shown', async () => {
-    const agree = async () => undefined;
     const file = { path: 'value.bin', bytes: Uint8Array.of(0xff, 0) };
-    const planLoading = async () =>
-      binaryValueChange(cluster, await read('/a'), file, { confirmHazards: agree, confirmObjection: agree });
+    const planLoading = async () => binaryValueChange(cluster, await read('/a'), file);
     await put('/a', 'shown');
     const outdated = await planLoading();
     await put('/a', 'newer');

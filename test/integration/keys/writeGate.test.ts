@@ -4,18 +4,11 @@ import { dirname, join } from 'node:path';
 import type { ClusterChange } from '#capabilities/clusterChange';
 import { type ChangedCluster, writableCluster } from '#capabilities/keys/shared/changedCluster';
 import { keyMove } from '#capabilities/keys/shared/keyMoves';
-import { writesOfUndo } from '#capabilities/keys/shared/plannedWrites';
-import { singleWrite } from '#capabilities/keys/shared/undoableWrite';
-import { replacementChange } from '#capabilities/search/replacementChange';
 import { clusterSource } from '#capabilities/source';
-import { reviewWrite } from '#capabilities/values/shared/reviewWrite';
-import { WriteHazards } from '#capabilities/values/shared/writeHazards';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
-import type { KeyValue } from '#core/base/keyValue';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { recordFields } from '#core/keyspace/keyRecord';
-import { keyText } from '#core/keyspace/keyText';
 import { applyNow } from '#test/support/applyNow';
 import { runCommandLine } from '#test/support/commandLine';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/startEtcd';
@@ -24,91 +17,26 @@ import { type SealedValues, sealedValues } from '#test/support/sealedValues';
 const json = (object: object) => bytesFromText(JSON.stringify(object));
 const core = (kind: string, metadata: object, rest: object = {}) =>
   json({ apiVersion: 'v1', kind, metadata: { name: 'a', namespace: 'shop', uid: 'u', ...metadata }, ...rest });
-const service = (name: string, clusterIP: string, nodePort: number) =>
+const service = (name: string, clusterIP: string, nodePort: number, namespace = 'shop') =>
   core(
     'Service',
-    { name },
+    { name, namespace },
     { spec: { type: 'NodePort', clusterIP, ports: [{ port: 80, targetPort: 80, protocol: 'TCP', nodePort }] } },
   );
-const flowSchema = (type: string) =>
-  json({
-    apiVersion: 'flowcontrol.apiserver.k8s.io/v1',
-    kind: 'FlowSchema',
-    metadata: { name: 'a', uid: 'u' },
-    spec: {
-      priorityLevelConfiguration: { name: 'catch-all' },
-      matchingPrecedence: 1000,
-      distinguisherMethod: { type },
-    },
-  });
 const deleted = { deletionTimestamp: '2026-01-01T00:00:00Z' };
 const secretKey = '/registry/secrets/shop/a';
 const withRetiredKey = bytesFromText(`k8s:enc:aescbc:v1:retired:${'x'.repeat(48)}`);
 
-interface HazardCase {
-  readonly key: string;
-  readonly value: Uint8Array;
-  /** The value for the paths that replace one. Without it, only a new key has this hazard. */
-  readonly former?: Uint8Array;
-  readonly expected: RegExp;
-  /** True if it only concerns an existing key, which is written with a warning. */
-  readonly isWarning?: boolean;
-}
-
-const ofService = { key: '/registry/services/specs/shop/a', former: service('a', '10.0.0.2', 30002) };
-const hazards = {
-  'a value that cannot be decrypted': {
-    key: secretKey,
-    value: withRetiredKey,
-    former: core('Secret', {}),
-    expected: /encrypted with the key 'retired'/,
-  },
-  'a taken address': { ...ofService, value: service('a', '10.0.0.1', 30002), expected: /holder' has 10\.0\.0\.1/ },
-  'a taken port': { ...ofService, value: service('a', '10.0.0.2', 30001), expected: /holder' has .*30001/ },
-  'a missing namespace': {
-    key: '/registry/configmaps/gone/a',
-    value: core('ConfigMap', { namespace: 'gone' }),
-    expected: /restore it first: .*namespaces\/gone/,
-  },
-  'a missing definition': {
-    key: '/registry/example.com/widgets/shop/a',
-    value: core('Widget', {}, { apiVersion: 'example.com/v1' }),
-    expected: /restore it first: .*widgets\.example\.com/,
-  },
-  'a missing version': {
-    key: '/registry/example.com/gadgets/shop/a',
-    value: core('Gadget', {}, { apiVersion: 'example.com/v1' }),
-    former: core('Gadget', {}, { apiVersion: 'example.com/v2' }),
-    expected: /does not have its apiVersion|could not decode|^undecodable/,
-  },
-  'an invalid object on which the API server acts': {
-    key: '/registry/flowschemas/a',
-    value: flowSchema('ByColor'),
-    former: flowSchema('ByUser'),
-    expected: /acts on such objects itself/,
-  },
-  'a version that Kubernetes does not have': {
-    key: '/registry/configmaps/shop/a',
-    value: core('ConfigMap', {}, { apiVersion: 'v9' }),
-    former: core('ConfigMap', {}),
-    expected: /v9/,
-  },
-  'the last finalizer': {
-    key: '/registry/configmaps/shop/a',
-    value: core('ConfigMap', deleted),
-    former: core('ConfigMap', { ...deleted, finalizers: ['example.com/a'] }),
-    expected: /kubectl delete once more/,
-    isWarning: true,
-  },
-} satisfies Record<string, HazardCase>;
-
-interface Attempt {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-  readonly before: KeyValue | undefined;
-  /** The revision at which the key had the value. */
-  readonly revision: bigint;
-}
+const ofService = { key: '/registry/services/specs/shop/a', value: service('a', '10.0.0.2', 30002) };
+/** What the review would have stopped. test/host/keys/everyWriter.test.ts offers such values to each writer. */
+const writtenPastIt = {
+  [secretKey]: withRetiredKey,
+  [ofService.key]: service('a', '10.0.0.2', 30001),
+  '/registry/configmaps/gone/a': core('ConfigMap', { namespace: 'gone' }),
+  '/registry/example.com/widgets/shop/a': core('Widget', {}, { apiVersion: 'example.com/v1' }),
+  '/registry/example.com/gadgets/shop/a': core('Gadget', {}, { apiVersion: 'example.com/v1' }),
+  '/registry/configmaps/shop/a': core('ConfigMap', deleted),
+};
 
 describe('the gate for writes', function () {
   this.timeout(60_000);
@@ -155,73 +83,10 @@ describe('the gate for writes', function () {
     return path;
   };
   const confirm = async (change: ClusterChange) => (await applyNow(change))?.sentence ?? change.question;
-  const planMove = async ({ key, value }: Pick<Attempt, 'key' | 'value'>, isCopy: boolean) => {
+  const planMove = async ({ key, value }: { key: Uint8Array; value: Uint8Array }, isCopy: boolean) => {
     await put('/aside', value);
     return keyMove(cluster, { from: bytesFromText('/aside'), to: key, isPrefix: false, isCopy }, {});
   };
-
-  /** Each returns what the user reads. Save and Undo ask in a dialog, so these end before the write. */
-  const paths: Record<string, (attempt: Attempt) => Promise<string>> = {
-    save: async ({ key, value, before }) => {
-      const values = {
-        edited: value,
-        stored: before && (await sealed.atRest.open({ ...sealed, key }, before.value)).plaintext,
-      };
-      const { objection, remarks } = await reviewWrite(cluster, { ...sealed, key }, values, store.etcdPrefixes);
-      return [objection, ...remarks.map(({ sentence }) => sentence)].join();
-    },
-    put: async ({ key, value }) => run(`put ${keyText(key)} --exact --file=${await fileWith(value)} --yes`),
-    restore: ({ key, revision }) => run(restore(keyText(key), revision)),
-    'restore of a prefix': ({ revision }) => run(restore('/registry/ --prefix', revision)),
-    import: async ({ key, value }) =>
-      run(`import ${await fileWith(json(recordFields({ key, value, lease: 0n })))} --yes`),
-    copy: async attempt => confirm(await planMove(attempt, true)),
-    move: async attempt => confirm(await planMove(attempt, false)),
-    replace: async ({ value, before = assert.fail() }) => {
-      const request = { keys: [before], count: 1, revision: before.modRevision, bytes: 0 };
-      return confirm(
-        await replacementChange(cluster, request, { rewrite: async () => value, reader: async () => store, notes: [] }),
-      );
-    },
-    Undo: async ({ key, before, revision }) => {
-      const [earlier] = (await store.range({ key, revision })).keyValues;
-      const write = singleWrite(key, { before: earlier, value: before?.value, revision: revision + 1n });
-      const check = await WriteHazards.read({ ...sealed, reader: store }, writesOfUndo(store, write));
-      return (await check.find()).map(({ sentence }) => sentence).join();
-    },
-  };
-  const impossible = new Set([
-    // The editor encrypts with the given keys, Replace creates no key, and the other two overwrite none.
-    'save: a value that cannot be decrypted',
-    'replace: a missing namespace',
-    'replace: a missing definition',
-    'copy: the last finalizer',
-    'move: the last finalizer',
-    // It restores objects as they were before their deletion began.
-    'restore of a prefix: the last finalizer',
-  ]);
-
-  for (const [path, attempt] of Object.entries(paths)) {
-    for (const [name, { value, former, expected, isWarning, ...hazard }] of Object.entries<HazardCase>(hazards)) {
-      if (impossible.has(`${path}: ${name}`)) {
-        continue;
-      }
-      it(`${path}: ${name}`, async () => {
-        const key = bytesFromText(hazard.key);
-        const { revision } = await store.put(key, value);
-        if (former && (isWarning || path === 'replace')) {
-          await store.put(key, sealed.seal(key, former, 'one'));
-        } else {
-          await store.delete(key);
-        }
-        const before = await store.get(key);
-        assert.match(await attempt({ key, value, before, revision }), expected);
-        if (!isWarning) {
-          assert.deepEqual(await store.get(key), before);
-        }
-      });
-    }
-  }
 
   it('keeps a prefix inside the namespace of -n', async () => {
     const other = '/registry/configmaps/shop-prod/a';
@@ -235,18 +100,87 @@ describe('the gate for writes', function () {
   });
 
   it('writes the other keys and fails, and writes all only on request', async () => {
-    await put('/registry/secrets/shop/b', core('Secret', { name: 'b' }));
-    const { revision } = await put(secretKey, withRetiredKey);
+    await put(secretKey, withRetiredKey);
+    const other = '/registry/secrets/shop/b';
+    const { revision } = await put(other, sealed.seal(bytesFromText(other), core('Secret', { name: 'b' }), 'one'));
     await store.deletePrefix(bytesFromText('/registry/secrets/'));
     const command = restore('/registry/secrets/ --prefix', revision);
     assert.match(await run(command), /^1 .*Created again: 1 key.*NOT WRITTEN/);
     assert.match(await run(`${command} --skip-validation`), /▲ .*1 key.*cannot decrypt/);
   });
 
-  it('warns without a configuration if no stored object uses the encryption key', async () => {
-    const { revision } = await put(secretKey, withRetiredKey);
-    await store.delete(bytesFromText(secretKey));
-    assert.match(await runWithoutKeys(restore(secretKey, revision)), /▲ Restored.*list secrets in any namespace/);
+  it('takes the evidence of encryption from the history if no Secret is left', async () => {
+    const key = bytesFromText(secretKey);
+    const plaintext = await put(secretKey, core('Secret', {}));
+    const retired = await put(secretKey, withRetiredKey);
+    const last = await put(secretKey, sealed.seal(key, core('Secret', {}), 'one'));
+    await store.delete(key);
+    assert.match(
+      await runWithoutKeys(restore(secretKey, plaintext.revision)),
+      /^2 .*secrets that were deleted were encrypted/,
+    );
+    assert.match(await runWithoutKeys(restore(secretKey, retired.revision)), /^2 .*encryption key 'retired'/);
+    assert.match(await runWithoutKeys(`${restore(secretKey, last.revision)} --dry-run`), /^0 /);
+    // The configuration has the identity provider, and decrypts the deleted Secret.
+    assert.match(await run(restore(secretKey, plaintext.revision)), /Restored/);
+  });
+
+  it('holds back a plaintext Secret if the history that could show encryption was compacted', async () => {
+    const { revision } = await put('/registry/masterleases/10.0.0.9', core('Endpoints', {}));
+    await etcd.etcdctl(['compact', String(revision)]);
+    const command = `put ${secretKey} --file=${await fileWith(core('Secret', {}))} --yes`;
+    assert.match(await runWithoutKeys(command), /^2 .*unknown whether this cluster encrypts secrets/);
+    await put('/registry/secrets/shop/b', core('Secret', { name: 'b' }));
+    await store.deletePrefix(bytesFromText('/registry/secrets/'));
+    assert.match(await runWithoutKeys(command), /^0 Created/);
+  });
+
+  it("imports encrypted Secrets without a configuration only if they are the cluster's own", async () => {
+    const seal = (name: string) => {
+      const key = bytesFromText(`/registry/secrets/shop/${name}`);
+      return { key, value: sealed.seal(key, core('Secret', { name }), 'one'), lease: 0n };
+    };
+    const stored = seal('stored');
+    const deletedOne = seal('deleted');
+    const foreign = seal('a');
+    const dryRun = async (...records: (typeof stored)[]) => {
+      const lines = records.map(record => `${JSON.stringify(recordFields(record))}\n`);
+      return `import ${await fileWith(bytesFromText(lines.join('')))} --dry-run`;
+    };
+    await store.put(stored.key, stored.value);
+    await store.put(deletedOne.key, deletedOne.value);
+    await store.delete(deletedOne.key);
+    assert.match(await runWithoutKeys(await dryRun(foreign)), /^2 .*may be a different one/);
+    assert.match(await run(await dryRun(foreign)), /^0 /);
+    assert.match(await runWithoutKeys(await dryRun(deletedOne)), /^0 /);
+    assert.match(await runWithoutKeys(await dryRun(foreign, stored)), /^0 /);
+  });
+
+  it('warns about an object that loses its last finalizer', async () => {
+    const key = '/registry/configmaps/shop/a';
+    await put(key, core('ConfigMap', { ...deleted, finalizers: ['example.com/a'] }));
+    const file = await fileWith(core('ConfigMap', deleted));
+    assert.match(await runWithoutKeys(`put ${key} --file=${file} --yes`), /Wrote.*kubectl delete once more/);
+  });
+
+  it('gives a change without a review a writer that refuses values', async () => {
+    const key = bytesFromText('/unreviewed');
+    const write = (action: (writer: EtcdStore) => Promise<unknown>) =>
+      applyNow({
+        apply: async ({ writer }) => action(await writer(cluster)).then(() => ({ level: 'good', sentence: '' })),
+      });
+    await assert.rejects(
+      write(writer => writer.put(key, key)),
+      /without a review/,
+    );
+    await assert.rejects(
+      write(writer => writer.writeTogether([{ key, value: key, expectedModRevision: 0n }])),
+      /without a review/,
+    );
+    assert.equal(await store.get(key), undefined);
+  });
+
+  it('does not put a value that it cannot decrypt', async () => {
     assert.match(
       await runWithoutKeys(`put ${secretKey} --exact --file=${await fileWith(withRetiredKey)}`),
       /no EncryptionConfiguration was given/,
@@ -338,7 +272,7 @@ describe('the gate for writes', function () {
     await define('v2');
     assert.match(await run(restore(key, revision)), /^2 .*would lose a version/);
     await reset();
-    assert.match(await run(restore('/registry/ --prefix', revision)), /NOT WRITTEN.*does not have its apiVersion/);
+    assert.match(await run(restore('/registry/ --prefix', revision)), /^2 .*does not have its apiVersion/);
   });
 
   it('encrypts the first object of a resource if all others are encrypted', async () => {
@@ -352,21 +286,21 @@ describe('the gate for writes', function () {
 
   it('checks again right before it writes', async () => {
     const key = bytesFromText(ofService.key);
-    const change = await planMove({ key, value: ofService.former }, true);
+    const change = await planMove({ key, value: ofService.value }, true);
     await put('/registry/services/specs/shop/faster', service('faster', '10.0.0.2', 30003));
     await assert.rejects(confirm(change), { code: 'key.newHazard' });
     assert.equal(await store.get(key), undefined);
   });
 
   it('refuses two new Services with one address', async () => {
-    await put('/registry/services/specs/default/a', service('a', '10.0.0.2', 30002));
-    const { revision } = await put('/registry/services/specs/default/b', service('b', '10.0.0.2', 30003));
+    await put('/registry/services/specs/default/a', service('a', '10.0.0.2', 30002, 'default'));
+    const { revision } = await put('/registry/services/specs/default/b', service('b', '10.0.0.2', 30003, 'default'));
     await store.deletePrefix(bytesFromText('/registry/services/specs/default/'));
     assert.match(await run(restore('/registry/ --prefix', revision)), /NOT WRITTEN.*default\/a' has 10\.0\.0\.2/);
   });
 
   it('is followed by health and leftovers, which find what was written past it', async () => {
-    for (const { key, value } of Object.values(hazards)) {
+    for (const [key, value] of Object.entries(writtenPastIt)) {
       await put(key, value);
     }
     const health = await run('health --only=operation');

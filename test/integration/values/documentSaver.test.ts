@@ -349,7 +349,8 @@ describe('saving a document', function () {
       assert.equal((await saveObject(deployment, text.replace(/^ {2}replicas: 3$/m, '  replicas: 5'))).kind, 'written');
       const after = await objectOf(deployment);
       assert.deepEqual(after, {
-        ...withEntriesOf(after, before),
+        ...before,
+        metadata: { ...objectAt(withEntriesOf(after, before), 'metadata'), generation: 5 },
         spec: { ...(before.spec as JsonObject), replicas: 5 },
       });
     });
@@ -405,7 +406,11 @@ describe('saving a document', function () {
       const metadata = withEntriesOf(after, before).metadata as JsonObject;
       assert.deepEqual(after, {
         ...before,
-        metadata: { ...metadata, annotations: { ...(metadata.annotations as JsonObject), note: 'theirs' } },
+        metadata: {
+          ...metadata,
+          generation: 5,
+          annotations: { ...(metadata.annotations as JsonObject), note: 'theirs' },
+        },
         spec: { ...(before.spec as JsonObject), replicas: 4 },
       });
       const now = await store.get(bytes(deployment));

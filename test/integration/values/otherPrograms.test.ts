@@ -92,7 +92,7 @@ describe('the keys of other programs @slow', () => {
     const records = ['2', '"2"'].map((ttl, index) => ({ key: `imported/${index}`, value: `{"ttl":${ttl}}` }));
     await Promise.all(records.map(({ key }) => etcd.etcdctl(['put', key, '{"ttl":1}'])));
     await writeFile(file, records.map(each => JSON.stringify(each)).join('\n'));
-    assert.match(await output('import', file, '--dry-run'), /can\sfail:\s'?imported\/1'?\.$/m);
+    assert.match(await output('import', file, '--dry-run'), /⚠ 'imported\/1': 'ttl' has the type string/);
   });
 
   it('are compared with their neighbors by an import of new keys', async () => {
@@ -100,7 +100,7 @@ describe('the keys of other programs @slow', () => {
     const records = ['2', '"2"'].map((ttl, index) => ({ key: `routes/new${index}`, value: `{"ttl":${ttl}}` }));
     await etcd.etcdctl(['put', 'routes/old', '{"ttl":1}']);
     await writeFile(file, records.map(each => JSON.stringify(each)).join('\n'));
-    assert.match(await output('import', file, '--dry-run'), /can\sfail:\s'?routes\/new1'?\.$/m);
+    assert.match(await output('import', file, '--dry-run'), /⚠ 'routes\/new1': 'ttl' has the type string/);
   });
 
   it('can be separated by a zero byte', async () => {

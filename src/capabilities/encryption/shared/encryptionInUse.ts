@@ -3,7 +3,6 @@ import { bytesFromText, startsWithBytes } from '#core/base/bytes';
 import { throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
-import { keyText } from '#core/keyspace/keyText';
 import { walkValues } from '#core/keyspace/walkValues';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { describeStoredKey } from '#core/kubernetes/registryObjects';
@@ -31,9 +30,7 @@ export async function isEncryptionInUse(
   if (!directory) {
     return false;
   }
-  const label = labelOf(encryption);
-  const isMatch = ({ value }: KeyValue) =>
-    encryption === plaintextProvider ? !isEncryptedAtRest(value) : startsWithBytes(value, label);
+  const isMatch = ({ value }: KeyValue) => isStoredWith(value, encryption);
   const found = await hasMatch(reader, directory, isMatch);
   const registry = registryOfKey(key, reader.etcdPrefixes);
   if (found !== undefined || registry === undefined) {
@@ -45,22 +42,16 @@ export async function isEncryptionInUse(
 }
 
 /**
- * Returns a few encrypted objects of the same resource as some keys, other than these keys.
- * @param encryption Without it, any encryption counts.
+ * Returns a few objects below a prefix that are stored in one way.
+ * @param encryption As for {@link isEncryptionInUse}.
  */
-export async function sampleEncryptedNeighbors(
+export async function findStoredWith(
   reader: KeyspaceReader,
-  keys: readonly Uint8Array[],
+  directory: Uint8Array,
   encryption?: Encryption,
 ): Promise<readonly KeyValue[]> {
-  const directory = keys[0] && findResourceDirectory(keys[0], reader.etcdPrefixes);
-  if (!directory) {
-    return [];
-  }
-  const label = labelOf(encryption);
-  const omitted = new Set(keys.map(keyText));
   for await (const { keyValues, walked } of walkValues(reader, [directory], {})) {
-    const found = keyValues.filter(({ key, value }) => startsWithBytes(value, label) && !omitted.has(keyText(key)));
+    const found = keyValues.filter(({ value }) => isStoredWith(value, encryption));
     if (found.length > 0 || walked >= maxSearched) {
       return found.slice(0, maxSamples);
     }
@@ -68,10 +59,13 @@ export async function sampleEncryptedNeighbors(
   return [];
 }
 
-function labelOf(encryption: Encryption | undefined): Uint8Array {
-  return bytesFromText(
-    encryption ? `k8s:enc:${encryption.provider}:${encryption.version}:${encryption.keyName}:` : 'k8s:enc:',
-  );
+/** @param encryption As for {@link isEncryptionInUse}. */
+export function isStoredWith(value: Uint8Array, encryption?: Encryption): boolean {
+  if (encryption === plaintextProvider) {
+    return !isEncryptedAtRest(value);
+  }
+  const label = encryption ? `${encryption.provider}:${encryption.version}:${encryption.keyName}:` : '';
+  return startsWithBytes(value, bytesFromText(`k8s:enc:${label}`));
 }
 
 /** Returns the prefix of all objects of the resource of a key; undefined if the key is not that of an object. */

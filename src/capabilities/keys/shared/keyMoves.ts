@@ -87,7 +87,8 @@ export async function keyMove(
       return outcomeOf(cluster, request, report, free);
     },
   };
-  return gateChange(cluster, { change, writes: writesOfMove(store, request, changed?.rewrite) }, { signal });
+  const writes = writesOfMove(store, request, changed?.rewrite);
+  return gateChange(cluster, { change, writes, origin: 'copied' }, { signal });
 }
 
 function describeValuesAndLeases({ isCopy }: MoveRequest, changed: ChangedCopies | undefined): string {

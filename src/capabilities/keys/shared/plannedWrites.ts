@@ -1,19 +1,23 @@
-/** The writes of changes that keep no values in memory, for their hazards. Only the keys of Kubernetes are read. */
+/** The writes of changes, for their review. If a change keeps no values in memory, only those of Kubernetes are read. */
 
 import { bytesFromText, concatBytes, startsWithBytes } from '#core/base/bytes';
 import { batchesOf } from '#core/base/collections';
 import type { KeyValue } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keysPerTransaction } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { placeOfStoredKey } from '#core/kubernetes/registryObjects';
 import { type EtcdPrefixes, registryPrefixes } from '#core/kubernetes/registryPath';
 import type { MoveRequest } from '#core/writes/changeJournal';
+import type { DesiredKey, PlannedChange } from '#core/writes/changePlan';
 import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
 import { type CopyRewrite, findRenameObstacle } from '#core/writes/moveKeys';
-import type { RestorationPlan } from '#core/writes/restoration';
+import type { RestorationPlan, RestorationSource } from '#core/writes/restoration';
 import type { Rewrite, RewriteRequest } from '#core/writes/rewriteValues';
 import { readFormerStates } from '#core/writes/usableStates';
-import type { CheckedWrite } from '../../values/shared/writeHazards';
+import { valueToWrite } from '#core/writes/valueToWrite';
+import type { CheckedWrite } from '../../values/shared/reviewWrites';
 import type { UndoableWrite } from './undoableWrite';
 
 type Selection = Pick<RewriteRequest, 'prefix'> & { readonly keys: readonly Pick<KeyValue, 'key'>[] };
@@ -39,6 +43,27 @@ async function* readObjects(
   for await (const page of pages) {
     yield* page.filter(isObject);
   }
+}
+
+/**
+ * Returns the writes of an import or a copy. Definitions come first, because their objects are checked against them.
+ * Encrypted values that are already stored are included, because they show that the source has the cluster's keys.
+ * @param different All desired keys that differ from the stored ones.
+ */
+export function writesOfPlan(
+  desired: readonly DesiredKey[],
+  different: readonly PlannedChange[],
+  written: readonly PlannedChange[],
+): readonly CheckedWrite[] {
+  const isEncrypted = ({ value }: DesiredKey) => value !== undefined && isEncryptedAtRest(value);
+  const changed = new Set(different.filter(isEncrypted).map(({ key }) => keyText(key)));
+  const stored = desired.filter(each => isEncrypted(each) && !changed.has(keyText(each.key)));
+  const isDefinition = ({ key }: PlannedChange) => keyText(key).includes('/customresourcedefinitions/');
+  return [
+    ...written.filter(isDefinition),
+    ...written.filter(change => !isDefinition(change)),
+    ...stored.map(({ key, value }) => ({ key, value, before: value && { value } })),
+  ];
 }
 
 export async function* writesOfMove(
@@ -74,9 +99,9 @@ export async function* writesOfRewrite(
 }
 
 export async function* writesOfRestoration(
-  source: KeyspaceReader,
+  { reader: source, codec }: RestorationSource,
   target: KeyspaceReader,
-  { parts }: RestorationPlan,
+  { parts, uids }: RestorationPlan,
 ): AsyncGenerator<CheckedWrite> {
   const objects = parts.flat().filter(({ key }) => placeOfStoredKey(key, target.etcdPrefixes));
   for (const batch of batchesOf(objects, keysPerTransaction)) {
@@ -87,7 +112,8 @@ export async function* writesOfRestoration(
     for (const planned of batch) {
       const state = planned.state ?? read[dropped.indexOf(planned)];
       if (typeof state === 'object') {
-        yield { key: planned.key, value: state.value, before: current[existing.indexOf(planned)]?.keyValues[0] };
+        const value = await valueToWrite(codec, state, { uids });
+        yield { key: planned.key, value, before: current[existing.indexOf(planned)]?.keyValues[0] };
       }
     }
   }

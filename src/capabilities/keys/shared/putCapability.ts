@@ -11,10 +11,10 @@ import { keyText } from '#core/keyspace/keyText';
 import { readKey } from '#core/keyspace/readKey';
 import { layersText } from '#core/kubernetes/decodedValue';
 import { isEditError } from '#core/kubernetes/editError';
-import { textAt } from '#core/kubernetes/json';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { decodeContent } from '#core/kubernetes/unpackValue';
 import { writeIgnoringStatus } from '#core/writes/concurrentChanges';
+import { Generations } from '#core/writes/generations';
 import { withIdentities } from '#core/writes/objectIdentities';
 import { plainCodec } from '#core/writes/valueCodec';
 import { expectedState } from '#core/writes/writeAttempts';
@@ -42,9 +42,11 @@ import { brokenSentence } from '../../values/brokenSentence';
 import { editProblemSentence } from '../../values/editProblemSentence';
 import { chooseEditMode, isObjectKey } from '../../values/shared/documentFormat';
 import { type DocumentText, encodeDocument } from '../../values/shared/encodeDocument';
-import { objectionLines, remarkLines, reviewWrite, type WriteReview } from '../../values/shared/reviewWrite';
+import { isObjection, remarkLines } from '../../values/shared/remark';
+import { outdatedTextSentences } from '../../values/shared/resourceVersion';
+import { objectionLines, type WriteReview } from '../../values/shared/reviewWrites';
 import { singleOutcome } from '../applyPlan';
-import { gateChange } from '../writeGate';
+import { reviewOn, withReview } from '../writeGate';
 import { type ChangedCluster, maxValueFileBytes, objectReader, undoLine, writableCluster } from './changedCluster';
 import { bypassLine, changeLine, connectionLine, kubernetesLine, plaintextRefusal } from './changeLines';
 import {
@@ -218,26 +220,15 @@ async function checkedWrite(
   const { atRest, configuration, store } = cluster;
   const target = { connectionId: configuration.id, key };
   const { given, stored, replaces, plaintext, trimmed, layers } = await prepareValue(cluster, target, content, options);
-  const outdated = refuseOutdatedObject(key, given.plaintext, options, store.etcdPrefixes);
-  if (outdated) {
-    return outdated;
-  }
   const needsEncryption =
     before && !stored?.protection && (await atRest.providerCheck?.(configuration.id))?.(key, before.value) === false;
   if (stored && equalBytes(stored.plaintext, plaintext) && !needsEncryption && !lease) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }
-  const review = await reviewWrite(
-    { atRest, reader: store },
-    target,
-    { edited: plaintext, stored: stored?.plaintext },
-    store.etcdPrefixes,
-  );
-  const refusal = refuseOnObjection(key, review, options, store.etcdPrefixes);
-  if (refusal) {
-    return refusal;
+  const outdated = await outdatedTextSentences(store, { key, text: given.plaintext, current: before }, context);
+  if (outdated.length > 0) {
+    return refusedChange(...outdated);
   }
-  await options.interactive?.confirmObjection(review);
   // The value keeps its encryption key, which the API servers can read. They may not have loaded the first key of the
   // configuration yet.
   const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
@@ -252,17 +243,24 @@ async function checkedWrite(
       l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
     );
   }
+  const review = await reviewOn(cluster, [{ key, value, before }], { origin: 'edited', signal: context.signal });
+  const refusal = refuseOnObjection(key, review, options);
+  if (refusal) {
+    return refusal;
+  }
+  await options.interactive?.confirmObjection(review);
   const change = await planWrite(cluster, { key, before, value, encryption, lease, review, trimmed, layers }, context);
-  return gateChange(cluster, { change, writes: [{ key, value, before }] }, { skipValidation, signal: context.signal });
+  return withReview(cluster, change, review);
 }
 
 /** Decrypts the given and the stored value, and encodes the given one. */
 async function prepareValue(
-  { atRest, store }: ChangedCluster,
+  cluster: ChangedCluster,
   target: ConnectionKey,
   content: Uint8Array,
   { exact: isExact = false, before, interactive }: WriteOptions,
 ) {
+  const { atRest, store } = cluster;
   const { key } = target;
   const given = await decrypted(atRest, target, content);
   const opened = before && (await atRest.open(target, before.value));
@@ -273,71 +271,41 @@ async function prepareValue(
     isExact || interactive || !stored
       ? undefined
       : withoutAddedLineEnd(key, given.plaintext, stored.plaintext, store.etcdPrefixes);
-  const { plaintext, layers } = await encoded(
+  const { plaintext: edited, layers } = await encoded(
     target,
     trimmed ?? given.plaintext,
     before && stored && { ...before, value: stored.plaintext },
     isExact,
     store.etcdPrefixes,
   );
+  const generations = new Generations(objectReader(cluster));
+  const plaintext = stored ? await generations.continue({ key, value: edited }, stored.plaintext) : edited;
   const replaces = isRepair ? given.protection : stored?.protection;
   return { given, stored, replaces, plaintext, trimmed, layers };
-}
-
-function refuseOutdatedObject(
-  key: Uint8Array,
-  plaintext: Uint8Array,
-  { before, skipValidation }: WriteOptions,
-  etcdPrefixes: EtcdPrefixes,
-): ClusterChange | undefined {
-  // kubectl prints the revision of an object, and the API server refuses to replace a later one.
-  const version = textAt(decodeContent(key, plaintext, etcdPrefixes).object, 'metadata', 'resourceVersion');
-  if (
-    before &&
-    version &&
-    version !== String(before.modRevision) &&
-    !skipValidation &&
-    isObjectKey(key, etcdPrefixes)
-  ) {
-    return refusedChange(
-      l10n.t(
-        'Nothing was written: {0} was changed since the resourceVersion in this text. Read it again.',
-        quoted(key),
-      ),
-      // --skip-validation would also skip the checks that have not run yet.
-      l10n.t('To overwrite that change, remove metadata.resourceVersion from the text.'),
-    );
-  }
-  return undefined;
 }
 
 function refuseOnObjection(
   key: Uint8Array,
   review: WriteReview,
   { exact: isExact, skipValidation, interactive }: WriteOptions,
-  etcdPrefixes: EtcdPrefixes,
 ): ClusterChange | undefined {
-  if (review.objection === 'undecodable') {
-    return refusedChange(
-      l10n.t(
-        'Nothing was written: the API server could not decode this value, and could not list its resource while {0} exists.',
-        quoted(key),
-      ),
-    );
+  const { objection } = review;
+  if (objection === 'placeholder' || objection === 'undecodable') {
+    return refusedChange(l10n.t('Nothing was written.'), ...objectionLines(review));
   }
-  if (review.objection && !skipValidation && !interactive && !(isExact && review.objection === 'unusual')) {
+  if (objection && !skipValidation && !interactive && !(isExact && objection === 'unusual')) {
+    const isOnlyHazards = review.remarks.filter(isObjection).every(({ isHazard }) => isHazard);
+    const sentence = {
+      refused: l10n.t('Nothing was written: the API server would refuse {0}.', quoted(key)),
+      omitted: l10n.t('Nothing was written: {0} would be incomplete without the API server.', quoted(key)),
+      unusual: l10n.t('Nothing was written: programs that read {0} can fail on this value.', quoted(key)),
+    }[objection];
     return {
       ...refusedChange(
-        {
-          refused: l10n.t('Nothing was written: the API server would refuse {0}.', quoted(key)),
-          omitted: l10n.t('Nothing was written: {0} would be incomplete without the API server.', quoted(key)),
-          unusual: l10n.t('Nothing was written: programs that read {0} can fail on this value.', quoted(key)),
-        }[review.objection],
+        isOnlyHazards ? l10n.t('Nothing was written: {0} can cause problems in Kubernetes.', quoted(key)) : sentence,
         l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
       ),
-      consequences: [
-        { title: l10n.t('Reasons'), items: objectionLines(key, review, etcdPrefixes).map(line => [line]) },
-      ],
+      consequences: [{ title: l10n.t('Reasons'), items: objectionLines(review).map(line => [line]) }],
     };
   }
   return undefined;

@@ -10,6 +10,7 @@ import { decodeValue } from '#core/kubernetes/decodeValue';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { unpackValue } from '#core/kubernetes/unpackValue';
 import { kubernetesObject, writeIgnoringStatus } from '#core/writes/concurrentChanges';
+import { Generations } from '#core/writes/generations';
 import { revertFields } from '#core/writes/undoFields';
 import { changedValue, type ValueCodec } from '#core/writes/valueCodec';
 import { expectedState } from '#core/writes/writeAttempts';
@@ -103,7 +104,8 @@ export async function revertWrite(
       const store = await writer(cluster);
       const written = await writeIgnoringStatus(objectReader(cluster, store), current, async state => {
         // The new status must stay too.
-        const { value, conflicts } = state === current ? reverted : await revertValue(cluster, codec, write, state);
+        const { value, conflicts } =
+          state === current ? reverted : await revertValue({ ...cluster, store }, codec, write, state);
         if (conflicts.length > reverted.conflicts.length) {
           throw new EtcdscopeError('key.conflict');
         }
@@ -117,7 +119,7 @@ export async function revertWrite(
       );
     },
   };
-  return gateChange(cluster, { change, writes: [{ key, value: reverted.value, before: current }] });
+  return gateChange(cluster, { change, writes: [{ key, value: reverted.value, before: current }], origin: 'former' });
 }
 
 /** Returns the lease that the key gets back, if the write has changed it and no later write has. 0n is none. */
@@ -149,7 +151,7 @@ function describeConflict({ conflicts, discardsAll }: RevertedValue): string | u
 }
 
 async function revertValue(
-  { configuration, etcdPrefixes }: ChangedCluster,
+  { configuration, etcdPrefixes, store: reader }: ChangedCluster,
   codec: ValueCodec,
   { key, before, after }: PastWrite,
   current: KeyValue,
@@ -164,8 +166,10 @@ async function revertValue(
   if ([former, now].some(isEncryptedAtRest)) {
     return { value: before, conflicts: [], discardsAll: !isUnchanged };
   }
-  const store = (plaintext: Uint8Array) =>
-    changedValue(codec, current, same => (equalBytes(plaintext, same) ? same : plaintext));
+  const store = async (value: Uint8Array) => {
+    const plaintext = await new Generations({ reader, codec }).continue({ key, value }, now);
+    return changedValue(codec, current, same => (equalBytes(plaintext, same) ? same : plaintext));
+  };
   const decoded = decodeValue(key, now);
   let merged: { readonly plaintext: Uint8Array; readonly conflicts: readonly string[] } | undefined;
   if (kubernetesObject(decoded) && isObjectKey(key, etcdPrefixes)) {

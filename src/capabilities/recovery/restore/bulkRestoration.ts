@@ -9,11 +9,12 @@ import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registr
 import type { AppliedChange } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
 import { mustStayAsWritten } from '#core/writes/checkRestored';
+import { Generations } from '#core/writes/generations';
 import { carryOutRestoration, type FormerKey, planRestoration, type RestorationPlan } from '#core/writes/restoration';
 import { findRestoreObstacles, type Obstacles } from '#core/writes/restoreObstacles';
 import { hasApiServer } from '#core/writes/runningApiServers';
 import { settleChanges } from '#core/writes/settleChanges';
-import { valueToWrite, withLaterGeneration } from '#core/writes/valueToWrite';
+import { valueToWrite } from '#core/writes/valueToWrite';
 import { changeWords, unreadText, withoutCompanions } from '#report/changeWords';
 import { namesOf, quoted } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
@@ -142,7 +143,7 @@ export async function bulkRestoration(
     ...(await prepareChange(planned, await findRestoreObstacles(from, to, restoration, { signal }))),
     override,
   };
-  const writes = writesOfRestoration(from.reader, to.reader, restoration);
+  const writes = writesOfRestoration(from, to.reader, restoration);
   const without = (isBlocked: (key: Uint8Array) => boolean) =>
     bulkRestoration(
       cluster,
@@ -150,7 +151,8 @@ export async function bulkRestoration(
       { ...compared, differences: differences.filter(({ key }) => !isBlocked(key)) },
       context,
     );
-  return gateChange(cluster, { change, writes, without }, { signal, skipValidation: compared.skipValidation });
+  const origin = (await isFromOtherCluster(cluster, source)) ? 'copied' : 'former';
+  return gateChange(cluster, { change, writes, origin, without }, { signal, skipValidation: compared.skipValidation });
 }
 
 /** Returns the name of a key, and what changes in it if it is overwritten. */
@@ -172,8 +174,7 @@ async function listedText(
   let words = unreadText();
   if (current && typeof former === 'object') {
     // The object keeps its uid, and its generation continues.
-    const value = await withLaterGeneration(
-      codec,
+    const value = await new Generations({ reader: cluster.store, codec }).continue(
       { key, value: await valueToWrite(codec, former, { uids }) },
       current.value,
     );

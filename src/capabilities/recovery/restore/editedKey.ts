@@ -6,16 +6,7 @@ import { keyText } from '#core/keyspace/keyText';
 import { oldestRevision } from '#core/keyspace/oldestRevision';
 import { readKey } from '#core/keyspace/readKey';
 import { findFieldChanges, nameOfElement } from '#core/kubernetes/fieldChanges';
-import {
-  type FieldPath,
-  fieldAt,
-  type JsonObject,
-  listAt,
-  numberAt,
-  objectAt,
-  withValueAt,
-} from '#core/kubernetes/json';
-import { hasSameDesiredState } from '#core/kubernetes/omittedFields';
+import { type FieldPath, fieldAt, type JsonObject, listAt, withValueAt } from '#core/kubernetes/json';
 import { writeJson } from '#core/kubernetes/renderValue';
 import { readObjectFacts } from '#core/writes/objectLinks';
 import { quoted } from '#report/keyInput';
@@ -125,10 +116,7 @@ export async function fieldRestoration(
       ),
     );
   }
-  const edited = objectAt(withValueAt(now, path, value));
-  const last = numberAt(now, 'metadata', 'generation');
-  const generation = last && (hasSameDesiredState(edited, now) ? last : last + 1);
-  const text = writeJson(withValueAt(edited, ['metadata', 'generation'], generation) ?? null);
+  const text = writeJson(withValueAt(now, path, value) ?? null);
   return keyWrite(cluster, key, bytesFromText(text), { before: current }, context);
 }
 

@@ -9,10 +9,11 @@ import { decodeValue } from '#core/kubernetes/decodeValue';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
 import { registryOfKey } from '#core/kubernetes/registryPath';
 import { writeIgnoringStatus } from '#core/writes/concurrentChanges';
+import { Generations } from '#core/writes/generations';
 import { planRestoration, type RestorationPlan } from '#core/writes/restoration';
 import { findRestoreObstacles } from '#core/writes/restoreObstacles';
 import { beforeDeletion } from '#core/writes/usableStates';
-import { valueToWrite, withLaterGeneration } from '#core/writes/valueToWrite';
+import { valueToWrite } from '#core/writes/valueToWrite';
 import { expectedState } from '#core/writes/writeAttempts';
 import { quoted } from '#report/keyInput';
 import { numberText, shortened } from '#report/messageText';
@@ -93,7 +94,8 @@ export async function singleRestoration(
     uids: plan.uids,
     binding: obstacles.bindings.get(keyText(key)),
   });
-  const value = current ? await withLaterGeneration(from.codec, { key, value: adapted }, current.value) : adapted;
+  const generations = new Generations({ reader: store, codec: from.codec });
+  const value = current ? await generations.continue({ key, value: adapted }, current.value) : adapted;
   if (current && equalBytes(current.value, value)) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }
@@ -160,7 +162,8 @@ export async function singleRestoration(
       return withWarnings({ ...outcome, restored }, corruption);
     },
   };
-  return gateChange(cluster, { change, writes: [{ key, value, before: current }] }, options);
+  const writes = [{ key, value, before: current }];
+  return gateChange(cluster, { change, writes, origin: isOther ? 'copied' : 'former' }, options);
 }
 
 /** Restoring a version takes back every write since, so the question begins with what these have changed. */

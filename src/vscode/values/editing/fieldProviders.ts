@@ -2,8 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { readDefinition, readNames } from '#capabilities/values/index';
-import { successorOf } from '#capabilities/values/shared/reviewWrite';
+import { readDefinition, readNames, successorOf } from '#capabilities/values/index';
 import { presentItems } from '#core/base/collections';
 import { type FieldShape, shapeOfKind } from '#core/kubernetes/fieldShapes';
 import type { JsonValue } from '#core/kubernetes/json';
@@ -169,8 +168,6 @@ function titleOf({ kind, text }: QuickFix): string {
       return l10n.t('Remove Quotes');
     case 'dash':
       return l10n.t("Add the Missing '-'");
-    case 'generation':
-      return l10n.t('Raise generation to {0}', text);
   }
 }
 

@@ -8,6 +8,7 @@ import type { ClusterSource } from '#capabilities/source';
 import { textToType, typingPrompt } from '#capabilities/typedConfirmation';
 import { DisposableOwner } from '#core/base/disposable';
 import { hasCode } from '#core/base/errors';
+import { unlockValues } from '#core/etcd/valueLock';
 import type { KeyWriter } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { describeChange } from '#core/kubernetes/describeChange';
@@ -194,7 +195,8 @@ export class FileWriter extends DisposableOwner {
     let granted: Promise<KeyWriter> | undefined;
     return {
       put: async (...args) => {
-        granted ??= grantWriter(cluster, request);
+        // The saver has reviewed the value.
+        granted ??= grantWriter(cluster, request).then(unlockValues);
         return (await granted).put(...args);
       },
     };

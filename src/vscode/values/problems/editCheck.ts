@@ -4,7 +4,8 @@ import * as vscode from 'vscode';
 import { brokenSentence, editProblemSentence } from '#capabilities/values/index';
 import { isObjectKey } from '#capabilities/values/shared/documentFormat';
 import { encodeUnrecorded } from '#capabilities/values/shared/encodeDocument';
-import { type Remark, reviewWrite } from '#capabilities/values/shared/reviewWrite';
+import type { Remark } from '#capabilities/values/shared/remark';
+import { reviewWrites } from '#capabilities/values/shared/reviewWrites';
 import { bytesFromText } from '#core/base/bytes';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
 import { type ErrorFacts, throwUnless } from '#core/base/errors';
@@ -123,10 +124,15 @@ export class EditCheck implements Disposable {
         const content = bytesFromText(text);
         const edited = { target, content, entry: target.entry, form, layers, isFromEditor: true, isConflict };
         const review = async (value: Uint8Array) => {
-          const source = { atRest, reader: readerIfAvailable(connections.find(target.connectionId)) };
-          const remarks = isCurrent()
-            ? (await reviewWrite(source, target, { edited: value, stored: stored.value }, etcdPrefixes)).remarks
-            : [];
+          const { connectionId, key } = target;
+          const source = {
+            atRest,
+            reader: readerIfAvailable(connections.find(connectionId)),
+            connectionId,
+            etcdPrefixes,
+          };
+          const write = { key, value, before: stored.value && { value: stored.value } };
+          const remarks = isCurrent() ? (await reviewWrites(source, [write], { origin: 'draft' })).remarks : [];
           return remarkDiagnostics(remarks, target.entry ? undefined : text);
         };
         const found = await encodeUnrecorded(edited, stored.value, etcdPrefixes, { toEncoding }).then(
@@ -221,7 +227,7 @@ function remarkDiagnostics(remarks: readonly Remark[], text: string | undefined)
   return remarks.map(({ level, code, path, sentence }) => {
     const { line, start, end } = fields.placeOf(path, { prefersName: ofNames.includes(code) });
     const { Information, Warning } = vscode.DiagnosticSeverity;
-    const severity = level === 'unchecked' || level === 'information' ? Information : Warning;
+    const severity = level === 'unchecked' ? Information : Warning;
     const diagnostic = new vscode.Diagnostic(new vscode.Range(line, start, line, end), sentence, severity);
     diagnostic.code = code;
     diagnostic.source = level === 'unusual' || code === 'scalarType' ? 'etcdscope' : kubernetesSource;

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { mayBeProduction } from '#capabilities/protection';
 import { brokenSentence } from '#capabilities/values/index';
 import type { DocumentText } from '#capabilities/values/shared/encodeDocument';
-import { reviewWrite, type WriteReview } from '#capabilities/values/shared/reviewWrite';
+import type { WriteReview } from '#capabilities/values/shared/reviewWrites';
 import type { EtcdscopeError } from '#core/base/errors';
 import { findOneLineJson } from '#core/kubernetes/plainJson';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
@@ -34,16 +34,12 @@ export function createSaver({ atRest, connections, log }: Services, memory: Memo
     presumeForm,
     chooseEncryption: (target, change) => chooser.choose(target, change),
     confirmBrokenText: (target, error) => confirmBrokenText(connections, target, error),
-    confirmWrite: async (target, values, accepted) => {
+    confirmWrite: async (target, review, accepted) => {
       const { connectionId, key } = target;
-      const { configuration, wholeReader: reader } = await connectedSource(connections, connectionId);
-      const review = await reviewWrite({ atRest, reader }, target, values, reader.etcdPrefixes);
+      const { configuration } = await connectedSource(connections, connectionId);
       const needsWarning = review.isKubernetes && !review.objection && warning.isNeeded(target);
       // One question covers the first change and the warning, except in production.
-      const lines =
-        needsWarning && !mayBeProduction(configuration)
-          ? bypassLines(key, review.remarks, reader.etcdPrefixes)
-          : undefined;
+      const lines = needsWarning && !mayBeProduction(configuration) ? bypassLines(key, review.remarks) : undefined;
       const wasAsked = await connections.allowChanges(connectionId, lines);
       if (wasAsked && lines) {
         warning.skip(target);
@@ -52,7 +48,7 @@ export function createSaver({ atRest, connections, log }: Services, memory: Memo
       }
       const objections = listObjections(review).filter(objection => !accepted.has(objection));
       if (objections.length > 0) {
-        await confirmObjection(configuration, key, review, reader.etcdPrefixes);
+        await confirmObjection(configuration, key, review);
       }
       for (const objection of objections) {
         accepted.add(objection);

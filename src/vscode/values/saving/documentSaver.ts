@@ -4,12 +4,15 @@
  */
 
 import type { Protection } from '#capabilities/encryption/shared/atRestValues';
+import { valueCodec } from '#capabilities/encryption/shared/connectionCodec';
 import { recordEdit } from '#capabilities/values/shared/encodeDocument';
+import { reviewWrites } from '#capabilities/values/shared/reviewWrites';
 import { equalBytes } from '#core/base/bytes';
 import { getOrCreate } from '#core/base/collections';
 import { EtcdscopeError, throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import type { KeyspaceReader, KeyWriter } from '#core/keyspace/keyspaceReader';
+import { Generations } from '#core/writes/generations';
 import { expectedState, maxWriteAttempts, pauseAfterConflict } from '#core/writes/writeAttempts';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { PendingEdit } from './pendingEdit';
@@ -70,13 +73,22 @@ export class DocumentSaver {
     const replaces = opened?.protection;
     const textValue =
       unmerged && replaces ? (await atRest.seal(target, unmerged, { replaces, keepsKey: true })).value : unmerged;
-    if (opened && equalBytes(opened.plaintext, plaintext)) {
+    const { connectionId } = target;
+    const { etcdPrefixes } = reader;
+    const generations = new Generations({ reader, codec: valueCodec({ atRest }, connectionId) });
+    const withGeneration = async (value: Uint8Array) =>
+      opened ? generations.continue({ key, value }, opened.plaintext) : value;
+    if (opened && equalBytes(opened.plaintext, await withGeneration(plaintext))) {
       return { kind: 'same', keyValue: current, textValue };
     }
-    await confirmWrite(target, { edited: plaintext, stored: opened?.plaintext }, answers.objections);
+    // Which key encrypts the value is a later question. An encrypted value can always keep the key that it has.
+    const sealed = await atRest.seal(target, plaintext, replaces && { replaces, keepsKey: true });
+    const write = { key, value: sealed.value, before: current };
+    const review = await reviewWrites({ reader, atRest, connectionId, etcdPrefixes }, [write], { origin: 'edited' });
+    await confirmWrite(target, review, answers.objections);
     // The record has the time of the edit, and the questions above can stay open for minutes.
-    const recorded = await recordEdit(key, opened?.plaintext, plaintext, reader.etcdPrefixes);
-    const value = await this.seal(target, recorded, replaces, answers);
+    const recorded = await recordEdit(key, opened?.plaintext, plaintext, etcdPrefixes);
+    const value = await this.seal(target, await withGeneration(recorded), replaces, answers);
     const put = await writer
       .put(key, value, expectedState(current))
       .catch(error => void throwUnless(error, 'key.conflict'));

@@ -1,6 +1,7 @@
 import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
 import type { DocumentText, EncodeTools } from '#capabilities/values/shared/encodeDocument';
 import type { MergedDocument } from '#capabilities/values/shared/mergeDocument';
+import type { WriteReview } from '#capabilities/values/shared/reviewWrites';
 import type { EtcdscopeError } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import { keyText } from '#core/keyspace/keyText';
@@ -56,7 +57,7 @@ export type SaveResult =
 export interface DocumentSaverOptions {
   readonly askToReplace: AskToReplace;
   readonly toEncoding?: EncodeTools['toEncoding'];
-  readonly atRest: Pick<AtRestValues, 'open' | 'seal'>;
+  readonly atRest: Pick<AtRestValues, 'open' | 'seal' | 'providerCheck'>;
   /** Returns the form of a document's text whose base is unknown. */
   presumeForm(
     text: DocumentText,
@@ -76,15 +77,10 @@ export interface DocumentSaverOptions {
   confirmBrokenText(target: KeyTarget, error: EtcdscopeError): Promise<void>;
   /**
    * Asks the user before a write that the API server would refuse, and before the first one that bypasses it.
-   * @param values Decrypted.
    * @param accepted The objections that the user has accepted during this save. The function adds to them.
    * @throws EtcdscopeError `cancelled` if they decline.
    */
-  confirmWrite(
-    target: KeyTarget,
-    values: { readonly edited: Uint8Array; readonly stored: Uint8Array | undefined },
-    accepted: Set<string>,
-  ): Promise<void>;
+  confirmWrite(target: KeyTarget, review: WriteReview, accepted: Set<string>): Promise<void>;
 }
 
 /** Returns the facts by which an error names a key. */

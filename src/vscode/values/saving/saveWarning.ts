@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { Remark } from '#capabilities/values/shared/reviewWrite';
+import type { Remark } from '#capabilities/values/shared/remark';
 import { presentItems } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
-import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
+import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { Memory } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
@@ -54,10 +54,7 @@ export class SaveWarning {
       l10n.t('Write directly to etcd, bypassing the Kubernetes API server?'),
       {
         modal: true,
-        detail: [
-          connectionLineOf(this.connections, connectionId),
-          ...bypassLines(key, remarks, etcdPrefixesOf(this.connections, connectionId)),
-        ].join('\n'),
+        detail: [connectionLineOf(this.connections, connectionId), ...bypassLines(key, remarks)].join('\n'),
       },
       save,
       ...presentItems([this.memory && never]),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { reviewWrite } from '#capabilities/values/shared/reviewWrite';
+import { reviewWrites } from '#capabilities/values/shared/reviewWrites';
 import { bytesFromText } from '#core/base/bytes';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { isEditError } from '#core/kubernetes/editError';
@@ -8,11 +8,11 @@ import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
 import { findReferences, locateFields } from '#core/kubernetes/internal/references/findReferences';
 import type { JsonObject } from '#core/kubernetes/json';
 import { ObjectText } from '#core/kubernetes/objectText';
-import { findOmittedFields } from '#core/kubernetes/omittedFields';
 import { cursorAt, namedObjectsAt, proposalsAt, shapeAtCursor } from '#core/kubernetes/proposals';
 import { quickFixesAt } from '#core/kubernetes/quickFixes';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { findUnallocatedFields } from '#core/kubernetes/unallocatedFields';
 import { storedKeys } from '#test/support/kubernetesA';
 
 const key = bytesFromText('/registry/pods/shop/a');
@@ -181,15 +181,7 @@ describe('quick fixes', () => {
 
 describe('what only an API server does', () => {
   const codes = (object: JsonObject, stored?: JsonObject) =>
-    findOmittedFields(object, stored).map(({ code, path }) => `${code} ${path.at(-1)}`);
-
-  it('is to raise the generation after a change of more than metadata and status', () => {
-    const stored = { metadata: { generation: 2 }, spec: { a: 1 } };
-    assert.deepEqual(codes({ ...stored, spec: {} }, stored), ['generation generation']);
-    assert.deepEqual(codes({ metadata: { generation: 3 }, spec: {} }, stored), []);
-    assert.deepEqual(codes({ ...stored, metadata: { generation: 2, labels: {} }, status: {} }, stored), []);
-    assert.deepEqual(codes({ spec: {} }, { spec: { a: 1 } }), []);
-  });
+    findUnallocatedFields(object, stored).map(path => `unallocated ${path.at(-1)}`);
 
   it('is to refuse a removed version, which only a new object can still change', async () => {
     const target = { connectionId: 'a', key: bytesFromText('/registry/cronjobs/shop/a') };
@@ -199,11 +191,18 @@ describe('what only an API server does', () => {
       'yaml',
       registryPrefixes,
     );
-    const source = { reader: undefined, atRest: { open: async () => assert.fail() } };
+    const source = {
+      ...target,
+      reader: undefined,
+      atRest: { open: async () => assert.fail() },
+      etcdPrefixes: registryPrefixes,
+    };
     const sentences = async (stored?: Uint8Array) =>
-      (await reviewWrite(source, target, { edited, stored }, registryPrefixes)).remarks.flatMap(each =>
-        each.code === 'removedVersion' ? each.sentence : [],
-      );
+      (
+        await reviewWrites(source, [{ key: target.key, value: edited, before: stored && { value: stored } }], {
+          origin: 'draft',
+        })
+      ).remarks.flatMap(each => (each.code === 'removedVersion' ? each.sentence : []));
     assert.deepEqual(await sentences(), ['Kubernetes 1.25 removed this version. Its successor is batch/v1.']);
     assert.deepEqual(await sentences(edited), []);
   });

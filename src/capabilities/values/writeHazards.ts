@@ -1,69 +1,40 @@
-/**
- * What a write does to the rest of a Kubernetes cluster. Save, put, restore, import, copy, move, replace and Undo all
- * ask this.
- */
+/** The part of a review that finds what a write does to the rest of a Kubernetes cluster. */
 
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { bytesFromText, emptyBytes, equalBytes } from '#core/base/bytes';
 import { getOrCreate } from '#core/base/collections';
 import { Limiter } from '#core/base/concurrency';
-import { throwIfAborted } from '#core/base/errors';
-import { yieldIfDue } from '#core/base/eventLoop';
 import type { CallOptions } from '#core/base/keyValue';
-import type { ProviderCheck } from '#core/encryption/keyCandidates';
-import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
-import { decodeValue } from '#core/kubernetes/decodeValue';
 import { hasLostLastFinalizer } from '#core/kubernetes/finalizers';
-import { isBeingDeleted, type JsonObject, listAt, objectAt, objectsAt, textAt } from '#core/kubernetes/json';
+import { type JsonObject, listAt, objectAt, objectsAt, textAt } from '#core/kubernetes/json';
 import { kindOfResource } from '#core/kubernetes/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '#core/kubernetes/registryObjects';
 import { addressesOfService, type ServiceAddress } from '#core/kubernetes/serviceAddresses';
-import { validateInThread } from '#core/kubernetes/textThread';
 import { type AddressConflict, findAddressConflicts } from '#core/writes/addressConflicts';
 import { withCurrentStates } from '#core/writes/changePlan';
 import { whatItDependsOn } from '#core/writes/objectLinks';
 import type { ReturningObject } from '#core/writes/returningObject';
 import { isReadByApiServer } from '#core/writes/runningApiServers';
 import { namesOf, quoted } from '#report/keyInput';
-import type { AtRest, OpenedValue } from '../../encryption/shared/atRestValues';
-import { lacksVersion, readDefinition } from '../clusterObjects';
-import { EncryptionHazards } from '../encryptionHazards';
-import { type Hazard, unlessDenied } from '../hazard';
-import { VersionHazards } from '../versionHazards';
-import { breaksList } from './documentFormat';
+import { lacksVersion, readDefinition } from './clusterObjects';
+import { EncryptionHazards } from './encryptionHazards';
+import { type Hazard, type HazardTarget, unlessDenied } from './hazard';
+import type { OpenedWrite } from './openedWrite';
+import { breaksList, isKubernetesObject } from './shared/documentFormat';
+import type { Remark } from './shared/remark';
+import { VersionHazards } from './versionHazards';
 
-export interface HazardTarget {
-  readonly reader: KeyspaceReader;
-  readonly atRest: Pick<AtRest, 'open' | 'providerCheck'>;
-  /** True if the values are still to be encrypted, so that their plaintext is no hazard. */
-  readonly isSealedLater?: boolean;
-  readonly connectionId: string;
-}
-
-/** Its values can be encrypted. */
-export interface CheckedWrite {
-  readonly key: Uint8Array;
-  /** Absent for a deletion, which has its own question. */
-  readonly value?: Uint8Array | undefined;
-  /** Absent for a new key. */
-  readonly before?: { readonly value: Uint8Array } | undefined;
-}
-
-export type CheckedWrites = Iterable<CheckedWrite> | AsyncIterable<CheckedWrite>;
-
-const maxPluginCalls = 1000;
 const definitionsAtOnce = 8;
 
-/**
- * The API server itself acts on these, and relies on their being valid: that of Kubernetes 1.34.3 crashed otherwise.
- */
-const kindsOfApiServer: ReadonlySet<unknown> = new Set(['APIService', 'FlowSchema', 'PriorityLevelConfiguration']);
+/** The fields at which an editor shows hazards. */
+const hazardFields: Partial<Record<Hazard['code'], string>> = {
+  takenAddress: 'spec',
+  uncheckedAddress: 'spec',
+  unknownVersion: 'apiVersion',
+};
 
-/**
- * Reads the values of some writes once, and keeps only what can be compared with the cluster again right before they
- * are made.
- */
+/** Keeps only what can be compared with the cluster again right before the writes are made. */
 export class WriteHazards {
   private readonly written = new Set<string>();
   /** The custom resources, by their definition and version. */
@@ -76,7 +47,6 @@ export class WriteHazards {
   private readonly losingVersions: Uint8Array[] = [];
   private readonly undecodable: Uint8Array[] = [];
   private readonly compressed: Uint8Array[] = [];
-  private readonly invalid: Uint8Array[] = [];
   private readonly services: ReturningObject<readonly ServiceAddress[]>[] = [];
   private readonly children = new Map<
     string,
@@ -88,41 +58,22 @@ export class WriteHazards {
   private readonly unfinished: Uint8Array[] = [];
   private readonly encryption: EncryptionHazards | undefined;
   private readonly builtInVersions: VersionHazards;
-  private readonly budget = { pluginCalls: maxPluginCalls };
 
-  private constructor(
-    private readonly target: HazardTarget,
-    hasProvider: ProviderCheck | undefined,
-  ) {
-    this.encryption = target.isSealedLater
-      ? undefined
-      : new EncryptionHazards(target.reader, hasProvider, (key, value) => this.open(key, value));
+  constructor(private readonly target: HazardTarget) {
+    this.encryption = target.origin === 'draft' ? undefined : new EncryptionHazards(target);
     this.builtInVersions = new VersionHazards(
       target.reader,
-      async (key, value) => (await this.open(key, value)).plaintext,
+      async (key, value) => (await target.open(key, value)).plaintext,
     );
-  }
-
-  /** @throws EtcdscopeError `cancelled`, and whatever reading the writes throws. */
-  static async read(target: HazardTarget, writes: CheckedWrites, { signal }: CallOptions = {}): Promise<WriteHazards> {
-    const { atRest, connectionId, isSealedLater } = target;
-    const hasProvider = isSealedLater ? undefined : await atRest.providerCheck?.(connectionId);
-    const hazards = new WriteHazards(target, hasProvider);
-    for await (const write of writes) {
-      throwIfAborted(signal);
-      await yieldIfDue();
-      await hazards.add(write);
-    }
-    return hazards;
   }
 
   /**
    * Returns the hazards for the cluster as it is now.
    * @throws whatever the reader throws, except for missing permissions.
    */
-  async find(options: CallOptions = {}): Promise<readonly Hazard[]> {
+  async find(options: CallOptions): Promise<readonly Remark[]> {
     const found = await Promise.all([
-      this.encryption?.find() ?? [],
+      this.encryption?.find(options) ?? [],
       this.checkVersions(),
       this.builtInVersions.find(options),
       this.checkDecoding(options),
@@ -131,68 +82,58 @@ export class WriteHazards {
     ]);
     const { unfinished: keys } = this;
     const finalizers: Hazard = { code: 'lastFinalizer', isBlocking: false, keys, sentence: lastFinalizerText(keys) };
-    const invalid: Hazard = {
-      code: 'invalid',
-      isBlocking: true,
-      keys: this.invalid,
-      sentence: invalidText(this.invalid),
-    };
     const compressed: Hazard = {
       code: 'compressed',
       isBlocking: false,
       keys: this.compressed,
       sentence: compressedText(this.compressed),
     };
-    return [...found.flat(), invalid, compressed, finalizers].filter(hazard => hazard.keys.length > 0);
+    return [...found.flat(), compressed, finalizers].filter(hazard => hazard.keys.length > 0).map(toRemark);
   }
 
-  private async add({ key, value, before }: CheckedWrite): Promise<void> {
+  async add(write: OpenedWrite): Promise<void> {
+    const { key, value, protection, decoded, isNew, before } = write;
     const { etcdPrefixes } = this.target.reader;
-    const place = value && placeOfStoredKey(key, etcdPrefixes);
-    if (!value || !place) {
+    const isUnchanged = before !== undefined && equalBytes(before.value, value);
+    const isLocked = protection?.kind === 'locked';
+    if (!isUnchanged && !isLocked && breaksList(key, decoded, etcdPrefixes)) {
+      this.undecodable.push(key);
+      return;
+    }
+    const isObject = isLocked || decoded.format === 'kubernetes-compressed' || isKubernetesObject(decoded);
+    const place = isObject ? placeOfStoredKey(key, etcdPrefixes) : undefined;
+    if (!place) {
+      return;
+    }
+    await this.encryption?.add(write, place);
+    if (isUnchanged) {
       return;
     }
     this.written.add(keyText(key));
-    for (const parent of before ? [] : Object.values(whatItDependsOn(place))) {
+    for (const parent of isNew ? Object.values(whatItDependsOn(place)) : []) {
       getOrCreate(this.children, keyText(parent), () => ({ key: parent, prefix: place.prefix, keys: [] })).keys.push(
         key,
       );
     }
-    const { plaintext, protection } = await this.open(key, value);
-    this.encryption?.add({ key, value }, place, protection);
-    if (protection?.kind === 'locked') {
-      return;
-    }
-    const decoded = decodeValue(key, plaintext);
     if (decoded.format === 'kubernetes-compressed') {
       this.compressed.push(key);
-      return;
+    } else if (!isLocked) {
+      await this.addObject(write, place);
     }
-    if (breaksList(key, decoded, etcdPrefixes)) {
-      this.undecodable.push(key);
-      return;
-    }
+  }
+
+  private async addObject({ key, decoded, isNew, before }: OpenedWrite, place: StoredPlace): Promise<void> {
     this.addVersion(key, place, decoded.apiVersion);
     if (place.described.what !== 'customResource' && kindOfResource(place.described.resource) === decoded.kind) {
       await this.builtInVersions.add(key, decoded, before?.value);
     }
     const object = objectAt(decoded.object);
-    const isService = decoded.kind === 'Service' && decoded.apiVersion === 'v1';
-    const isDefinition = decoded.kind === 'CustomResourceDefinition';
-    const mustBeValid = place.described.what !== 'customResource' && kindsOfApiServer.has(decoded.kind);
-    const needsFormer = before && (isService || isDefinition || mustBeValid || isBeingDeleted(decoded.object));
-    const former = needsFormer ? objectAt(decodeValue(key, (await this.open(key, before.value)).plaintext).object) : {};
-    if (isService) {
-      this.addService(
-        { key, place, exists: before !== undefined, facts: addressesOfService(object) },
-        addressesOfService(former),
-      );
+    const former = objectAt(before?.decoded.object);
+    if (decoded.kind === 'Service' && decoded.apiVersion === 'v1') {
+      this.addService({ key, place, exists: !isNew, facts: addressesOfService(object) }, addressesOfService(former));
     }
-    if (isDefinition) {
+    if (decoded.kind === 'CustomResourceDefinition') {
       this.addDefinition(key, object, former);
-    }
-    if (mustBeValid && (await isInvalid(object, before && former))) {
-      this.invalid.push(key);
     }
     if (hasLostLastFinalizer(former, object)) {
       this.unfinished.push(key);
@@ -212,11 +153,6 @@ export class WriteHazards {
         );
       }
     }
-  }
-
-  private open(key: Uint8Array, value: Uint8Array): Promise<OpenedValue> {
-    const { atRest, connectionId } = this.target;
-    return atRest.open({ connectionId, key }, value, { budget: this.budget });
   }
 
   private addDefinition(key: Uint8Array, object: JsonObject, former: JsonObject): void {
@@ -255,19 +191,24 @@ export class WriteHazards {
     );
     return [
       { code: 'undecodable', isBlocking: true, keys, sentence },
-      { code: 'undecodable', isBlocking: true, keys: this.losingVersions, sentence: losing },
+      { code: 'lostVersion', isBlocking: true, keys: this.losingVersions, sentence: losing },
     ];
   }
 
   private async checkDecoding(options: CallOptions): Promise<readonly Hazard[]> {
     const { undecodable: keys } = this;
-    const isRead = await isReadByApiServer(
-      this.target.reader,
-      keys.map(key => ({ key })),
-      options,
-    );
+    const { reader, origin } = this.target;
+    // An application can keep its own values below `/registry`, and must be able to copy and restore them.
+    const isRead =
+      origin === 'edited' ||
+      origin === 'draft' ||
+      (await isReadByApiServer(
+        reader,
+        keys.map(key => ({ key })),
+        options,
+      ));
     const sentence = l10n.t(
-      'The API server cannot decode {0}, and cannot list a resource while it has such a value.',
+      'The API server cannot decode {0}, and cannot list a resource while it has such a value. Controllers and kubectl then fail for all of its objects.',
       namesOf(keys),
     );
     return isRead ? [{ code: 'undecodable', isBlocking: true, keys, sentence }] : [];
@@ -279,7 +220,7 @@ export class WriteHazards {
   private async checkAddresses(options: CallOptions): Promise<readonly Hazard[]> {
     const { reader } = this.target;
     const codec = {
-      plaintextOf: async (key: Uint8Array, value: Uint8Array) => (await this.open(key, value)).plaintext,
+      plaintextOf: async (key: Uint8Array, value: Uint8Array) => (await this.target.open(key, value)).plaintext,
     };
     const changed = this.services.filter(({ facts }) => facts.length > 0);
     const keys = changed.map(({ key }) => key);
@@ -332,21 +273,15 @@ export class WriteHazards {
   }
 }
 
-async function isInvalid(object: JsonObject, stored: JsonObject | undefined): Promise<boolean> {
-  const { refusals } = await validateInThread(object, stored);
-  return refusals.length > 0;
+function toRemark({ code, isBlocking, keys, sentence }: Hazard): Remark {
+  const objection = code === 'undecodable' ? code : 'refused';
+  const path = [hazardFields[code] ?? 'metadata'];
+  return { level: isBlocking ? objection : 'warning', code, keys, path, sentence, isHazard: true };
 }
 
 function compressedText(keys: readonly Uint8Array[]): string {
   return l10n.t(
     'An API server has compressed {0}. etcdscope cannot read that format yet, so it copies the bytes without checking them. Only an API server that supports compressed storage can read them.',
-    namesOf(keys),
-  );
-}
-
-function invalidText(keys: readonly Uint8Array[]): string {
-  return l10n.t(
-    'The API server would refuse {0}. It acts on such objects itself, and can crash on one that is not valid. Apply it with kubectl instead.',
     namesOf(keys),
   );
 }
