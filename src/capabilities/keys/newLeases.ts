@@ -21,6 +21,8 @@ export interface NewLeaseOptions {
   readonly isWanted: boolean;
   /** Returns the time to live of the new lease for a former one; undefined if it is unknown. */
   readonly findSeconds: (formerId: bigint) => number | undefined;
+  /** Returns true if an earlier run can have granted this time for a former lease. By default, only `findSeconds`. */
+  readonly fitsEarlierGrant?: (formerId: bigint, seconds: number) => boolean;
   /** Asks a person for the time of the leases whose time is unknown. @throws EtcdscopeError `cancelled`. */
   readonly askSeconds?: () => Promise<number>;
 }
@@ -81,7 +83,7 @@ function chooseNewLeases(missing: readonly PlannedChange[], options: NewLeaseOpt
 export async function findReplacedLeases(
   { leases }: EtcdReader,
   changes: readonly PlannedChange[],
-  { findSeconds }: NewLeaseOptions,
+  { findSeconds, fitsEarlierGrant = (id, seconds) => seconds === findSeconds(id) }: NewLeaseOptions,
   { signal }: CallOptions,
 ): Promise<ReadonlyMap<bigint, bigint>> {
   const alike = changes.filter(
@@ -102,7 +104,7 @@ export async function findReplacedLeases(
   const replaced = new Map<bigint, bigint>();
   for (const { id, granted, keys } of read?.leases ?? []) {
     const { former = 0n, count } = byCurrent.get(id) ?? {};
-    if (keys.length === count && granted === findSeconds(former)) {
+    if (keys.length === count && fitsEarlierGrant(former, granted)) {
       replaced.set(former, id);
     }
   }
@@ -132,9 +134,10 @@ function describeNewLeases(changes: readonly PlannedChange[], leases: NewLeases)
  */
 export function offerNewLeases(
   omitted: readonly PlannedChange[],
-  { findSeconds, askSeconds }: NewLeaseOptions,
+  options: NewLeaseOptions,
   plan: (options: NewLeaseOptions) => Promise<ClusterChange>,
 ): ChangeOverride {
+  const { findSeconds, askSeconds } = options;
   const hasAllTimes = omitted.every(({ lease }) => findSeconds(lease) !== undefined);
   return {
     label: l10n.t('Grant New Leases…'),
@@ -146,7 +149,7 @@ export function offerNewLeases(
         ),
     plan: async () => {
       const asked = hasAllTimes ? undefined : await askSeconds?.();
-      return plan({ isWanted: true, findSeconds: id => findSeconds(id) ?? asked });
+      return plan({ ...options, isWanted: true, findSeconds: id => findSeconds(id) ?? asked });
     },
   };
 }

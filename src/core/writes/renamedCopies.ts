@@ -10,8 +10,7 @@ import type { NameObstacle } from './moveKeys';
 import { findRenameObstacle } from './moveKeys';
 
 export interface RenamedCopies {
-  /** Without leases, which belong to a cluster. */
-  readonly copies: readonly Required<Omit<DesiredKey, 'lease'>>[];
+  readonly copies: readonly Required<DesiredKey>[];
   /** Keys that cannot be used under the new name, by the reason: see `LeftReason`. */
   readonly encrypted: readonly Uint8Array[];
   readonly kubernetes: readonly Uint8Array[];
@@ -31,7 +30,7 @@ export function renamedCopies(
     if (obstacle) {
       left[obstacle].push(keyValue.key);
     }
-    return !obstacle ? [{ key, value: keyValue.value }] : [];
+    return !obstacle ? [{ key, value: keyValue.value, lease: keyValue.lease }] : [];
   });
   return { copies, ...left };
 }

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { errorAbout } from '#capabilities/errorAbout';
 import { maxWrittenBytes, type WritingTexts } from '#capabilities/keys/index';
+import { findLeaseTimes } from '#capabilities/knownLeases';
 import { areDifferentClusters } from '#capabilities/sameCluster';
 import { equalBytes } from '#core/base/bytes';
-import { type BatchLimits, batchesOf, presentItems } from '#core/base/collections';
+import { type BatchLimits, batchesOf } from '#core/base/collections';
 import { prefixRange } from '#core/base/keyRange';
 import type { KeyValue } from '#core/base/keyValue';
 import { type KeyspaceReader, multiRangeLimits, readerAtRevision } from '#core/keyspace/keyspaceReader';
@@ -72,7 +73,6 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
     void showInformationMessage(omitted.join(' '));
     return;
   }
-  const leased = found.filter(({ lease }) => lease !== 0n).length;
   const isSameName = equalBytes(mapping.from, mapping.to);
   const from = shortened(source.configuration.name);
   const texts: WritingTexts = {
@@ -84,11 +84,7 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
     task: l10n.t('Copying keys'),
     done: (keys, total) => l10n.t('Copied {0} of {1} to {2}.', keys, total, shortened(name)),
     nothing: keys => l10n.t('There is nothing to copy: all {0} are already the same.', keys),
-    notes: presentItems([
-      ...notes,
-      ...omitted,
-      leased > 0 && l10n.t('Copied without their leases, so that they do not expire: {0}.', keysText(leased)),
-    ]),
+    notes: [...notes, ...omitted],
     isFromOtherCluster:
       copies.some(({ key }) => registryOfKey(key, reader.etcdPrefixes) !== undefined) &&
       (await areDifferentClusters(
@@ -96,7 +92,17 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
         await connectedSource(connections, to),
       )),
   };
-  await writeKeys(services, to, copies, texts);
+  const leases = [...new Set(copies.map(({ lease }) => lease))].filter(lease => lease !== 0n);
+  const times = await findLeaseTimes(await connectedSource(connections, first.connectionId), leases);
+  await writeKeys(services, to, copies, texts, {
+    isWanted: false,
+    findSeconds: id => {
+      const time = times.get(id);
+      return time && Math.max(1, time.remaining);
+    },
+    // Less time was left, or more, when an earlier copy was made.
+    fitsEarlierGrant: (id, seconds) => seconds <= (times.get(id)?.granted ?? 0),
+  });
 }
 
 /** Returns undefined if the values are too large to copy together. */

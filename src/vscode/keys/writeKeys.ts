@@ -2,8 +2,16 @@ import * as l10n from '@vscode/l10n';
 import type { ChangeQuestion } from '#capabilities/clusterChange';
 import { errorAbout } from '#capabilities/errorAbout';
 import type { WritingOptions } from '#capabilities/keys/index';
-import { type KeyWrites, keyWrites, type LeaseTimes, leaseWords, type WritingTexts } from '#capabilities/keys/index';
+import {
+  type KeyWrites,
+  keyWrites,
+  type LeaseTimes,
+  leaseWords,
+  parseTimeToLive,
+  type WritingTexts,
+} from '#capabilities/keys/index';
 import { emptyBytes, equalBytes } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
 import { yieldIfDue } from '#core/base/eventLoop';
 import { keyText } from '#core/keyspace/keyText';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
@@ -11,11 +19,12 @@ import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { DesiredKey, PlannedChange } from '#core/writes/changePlan';
 import { changeWords, unreadText } from '#report/changeWords';
 import { andMore } from '#report/messageText';
-import { withCancellableProgress } from '../shared/dialogs/dialogs';
+import { showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { showPreview } from '../shared/dialogs/showPreview';
 import type { Services } from '../shared/services';
 import { loadDescribeChange, loadMessageTypes } from '../shared/values/messageTypeSettings';
 import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
+import { findTimeProblem } from './leaseCommands';
 
 /** The maximum number of changes that the preview lists. */
 const maxListed = 5000;
@@ -26,11 +35,12 @@ export async function writeKeys(
   connectionId: string,
   desired: readonly DesiredKey[],
   texts: WritingTexts,
-  newLeases?: WritingOptions['newLeases'],
+  leases: NonNullable<WritingOptions['newLeases']>,
 ): Promise<void> {
   try {
     const cluster = await clusterToChange(services, connectionId);
     const typeOf = await loadMessageTypes(cluster.etcdPrefixes);
+    const newLeases = { ...leases, askSeconds };
     const change = await withCancellableProgress(l10n.t('Comparing keys'), (_report, signal) =>
       keyWrites(cluster, desired, texts, { signal, typeOf, newLeases }),
     );
@@ -38,6 +48,19 @@ export async function writeKeys(
   } catch (error) {
     throw errorAbout(error, { connectionId, prefix: emptyBytes });
   }
+}
+
+async function askSeconds(): Promise<number> {
+  const typed = await showInputBox({
+    title: l10n.t('Time to Live of the New Leases'),
+    prompt: l10n.t('The source does not say when its leases expire. Enter a time, such as 30s, 10m or 2h.'),
+    validateInput: findTimeProblem,
+  });
+  const seconds = parseTimeToLive(typed ?? '');
+  if (seconds === undefined) {
+    throw new EtcdscopeError('cancelled');
+  }
+  return seconds;
 }
 
 async function preview(

@@ -174,6 +174,25 @@ describe('environments that are prefixes', function () {
     assert.match(messages.join(), /type shop\.v1\.Order\. Use it also for the keys that begin with '\/shop\/orders\/'/);
   });
 
+  it('are copied with new leases only if the user asks for them, as in an import', async function () {
+    const lease = await cluster.store.leases.grant(3600);
+    for (const name of ['a', 'b']) {
+      await cluster.store.put(bytes(`/shop/staging/workers/${name}`), bytes('up'), { lease });
+    }
+    const copy = async (...answers: readonly string[]) => {
+      choosing(/^production$/, '/shop/');
+      return (await answering(this, [...answers], run(commands.copyToConnection, staging))).dialogs[0]?.detail ?? '';
+    };
+    assert.match(await copy('Copy'), /^NOT WRITTEN, because their leases do not exist .*workers\/a/m);
+    assert.deepEqual(await contents(other, '/shop/workers/'), []);
+    await copy('Grant New Leases…', 'Copy');
+    const copied = await other.get(bytes('/shop/workers/a'));
+    const { granted = 0, keys } = (await other.leases.read(copied?.lease ?? 0n, { withKeys: true })) ?? {};
+    assert.deepEqual([granted > 3000, keys?.length], [true, 2]);
+    await copy();
+    await eventually('the message', () => assertSome(messages, each => each.includes('are already the same')));
+  });
+
   it('are copied in the other direction', async function () {
     await compare(/^production$/, '/shop/');
     await answering(this, ['Copy'], () => reportAfter('Copy to staging…'));

@@ -15,7 +15,7 @@ const state = (key: string, value = '1') => ({
 const names = (keys: readonly Uint8Array[]) => keys.map(textFromBytes);
 
 describe('copies with a different prefix', () => {
-  it('have no leases', () => {
+  it('keep their leases', () => {
     const { unnamed } = renamedCopies(
       [state('/a/'), state('/a/x')],
       { from: bytes('/a/'), to: bytes('') },
@@ -23,7 +23,7 @@ describe('copies with a different prefix', () => {
     );
     assert.deepEqual(unnamed, [bytes('/a/')]);
     const { copies } = renamedCopies([state('/a/x')], { from: bytes('/a/'), to: bytes('/b/') }, registryPrefixes);
-    assert.deepEqual(copies, [{ key: bytes('/b/x'), value: bytes('1') }]);
+    assert.deepEqual(copies, [{ key: bytes('/b/x'), value: bytes('1'), lease: 7n }]);
   });
 
   it('keep the name, the namespace and the kind of objects, and encrypted values only with their keys', () => {
