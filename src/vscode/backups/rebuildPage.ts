@@ -1,3 +1,4 @@
+import { isSample } from '../shared/connections/connectedSource';
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
@@ -136,7 +137,7 @@ async function askSources(
   { connections }: SnapshotServices,
   known: readonly string[],
 ): Promise<readonly string[] | undefined> {
-  const opened = connections.all.flatMap(({ configuration: { name, file } }) =>
+  const opened = connections.all.filter(each => !isSample(each)).flatMap(({ configuration: { name, file } }) =>
     file && !known.includes(file.path)
       ? [{ label: shortened(name), detail: shortened(file.path), path: file.path }]
       : [],

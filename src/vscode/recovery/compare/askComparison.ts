@@ -1,3 +1,4 @@
+import { isSample } from '../../shared/connections/connectedSource';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ComparedConnection, ComparisonRequest, Side } from '#capabilities/recovery/index';
@@ -79,7 +80,8 @@ interface Sides extends Pick<ComparisonRequest, 'left' | 'right'> {
  */
 async function askSides(connections: Connections, own: Connection): Promise<Sides | undefined> {
   const title = l10n.t("Compare '{0}' With", shortened(own.configuration.name));
-  const others = connections.all.filter(connection => connection !== own);
+  // A comparison leads to Restore, and a sample has nothing in common with a user's cluster.
+  const others = connections.all.filter(connection => connection !== own && isSample(connection) === isSample(own));
   const item = (connection: Connection, asksRevisions: boolean): OtherItem => ({
     label: asksRevisions
       ? l10n.t('{0} at a Revision…', shortened(connection.configuration.name))
@@ -96,6 +98,7 @@ async function askSides(connections: Connections, own: Connection): Promise<Side
     ...others.map(other => item(other, true)),
   ];
   const file = { ...item(own, false), label: l10n.t('Open Snapshot File…'), description: '' };
+  const known = new Set(connections.all.map(({ configuration }) => configuration.id));
   let chosen = await showQuickPick([...items, file], {
     title,
     placeHolder: l10n.t('Choose what to compare it with'),
@@ -103,7 +106,6 @@ async function askSides(connections: Connections, own: Connection): Promise<Side
   });
   if (chosen === file) {
     await vscode.commands.executeCommand(commands.openSnapshot);
-    const known = new Set([own, ...others].map(({ configuration }) => configuration.id));
     const opened = connections.all.find(({ configuration }) => !known.has(configuration.id));
     if (!opened) {
       return askSides(connections, own);
