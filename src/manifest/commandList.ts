@@ -335,14 +335,15 @@ export const commandList = {
   },
   toggleManagedFields: {
     title: 'Toggle managedFields',
-    icon: 'eye',
+    icon: 'list-tree',
     palette: [isAmong(context.managedDocuments)],
     menus: [editorTitle('navigation@1', isAmong(context.managedDocuments))],
   },
   revealValues: {
     title: 'Reveal Values',
+    icon: 'eye',
     palette: [isAmong(context.hiddenDocuments)],
-    menus: [editorTitle('1_open@3', isAmong(context.hiddenDocuments))],
+    menus: [editorTitle('navigation@0', isAmong(context.hiddenDocuments))],
   },
   showDecodedData: {
     title: 'Show Decoded Data',

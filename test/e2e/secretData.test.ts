@@ -172,8 +172,10 @@ describe('the data of a Secret beside the chat', function () {
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata, data: { kept: 'a2VwdA==', typed: 'b2xk' } };
     await etcd.etcdctl(['put', appliedKey, JSON.stringify(secret)]);
     await openSecret('applied');
-    await waitForEditorText(page, /last-applied-configuration: \(hidden/);
-    assert.doesNotMatch(await editorText(page), /madeup/);
+    await waitForEditorText(page, 'typed: (hidden by etcdscope');
+    const text = await editorText(page);
+    assert.match(text, /last-applied-configuration:/);
+    assert.doesNotMatch(text, /madeup/);
   });
 
   /** Types a value, reloads the window, and saves the text that VS Code has restored. Returns the stored object. */

@@ -1,4 +1,3 @@
-import { isSample } from '../shared/connections/connectedSource';
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
@@ -11,6 +10,7 @@ import { isRecord } from '#core/base/collections';
 import { commands } from '#manifest/commands';
 import { shortened } from '#report/messageText';
 import { withSurvivingFiles } from '#sources/files/openSurvivingFiles';
+import { isSample } from '../shared/connections/connectedSource';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { validatePrefix } from '../shared/dialogs/validatePrefix';
@@ -137,11 +137,13 @@ async function askSources(
   { connections }: SnapshotServices,
   known: readonly string[],
 ): Promise<readonly string[] | undefined> {
-  const opened = connections.all.filter(each => !isSample(each)).flatMap(({ configuration: { name, file } }) =>
-    file && !known.includes(file.path)
-      ? [{ label: shortened(name), detail: shortened(file.path), path: file.path }]
-      : [],
-  );
+  const opened = connections.all
+    .filter(each => !isSample(each))
+    .flatMap(({ configuration: { name, file } }) =>
+      file && !known.includes(file.path)
+        ? [{ label: shortened(name), detail: shortened(file.path), path: file.path }]
+        : [],
+    );
   const items: readonly (vscode.QuickPickItem & { readonly isFolder?: boolean; readonly path?: string })[] = [
     {
       label: l10n.t('Data Directory…'),

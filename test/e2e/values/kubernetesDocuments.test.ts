@@ -68,7 +68,7 @@ describe('editing objects of Kubernetes by hand', function () {
     await waitForDirty(page, false);
   });
 
-  it('shows managedFields by the eye in the title', async () => {
+  it('shows managedFields by the button in the title', async () => {
     const { page, screenshot } = workbench();
     await pressTitleAction('Toggle managedFields');
     await waitForEditorText(page, 'managedFields:');

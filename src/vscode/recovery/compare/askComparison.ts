@@ -1,4 +1,3 @@
-import { isSample } from '../../shared/connections/connectedSource';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ComparedConnection, ComparisonRequest, Side } from '#capabilities/recovery/index';
@@ -9,6 +8,7 @@ import { commands } from '#manifest/commands';
 import { isFile, placeOf } from '#report/connectionConfiguration';
 import { prefixFromInput, prefixProblem, quoted } from '#report/keyInput';
 import { shortened } from '#report/messageText';
+import { isSample } from '../../shared/connections/connectedSource';
 import type { Connection, Connections } from '../../shared/connections/connection';
 import { askRevision } from '../../shared/dialogs/askRevision';
 import { pickConnection } from '../../shared/dialogs/chooseConnection';

@@ -60,7 +60,7 @@ export async function renderHidden(
   const paragraphs = presentItems([
     !entry && corruptionNotice(key, content, etcdPrefixes),
     l10n.t(
-      'This text is hidden, because it contains secret values. To show it, click Reveal Values above it or in the menu of the editor.',
+      'This text is hidden, because it contains secret values. To show it, click Reveal Values, the eye in the title of the editor.',
     ),
   ]);
   const placeholder = createPlaceholder([], latin1FromBytes(bytes ?? emptyBytes), placeholderKey);
