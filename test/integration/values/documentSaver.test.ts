@@ -166,13 +166,24 @@ describe('saving a document', function () {
     assert.equal(conflicts[0]?.isClusterReplaced, true);
   });
 
-  it('asks once about a value that changes again while the user is asked', async () => {
+  it('does not overwrite a value that was written while the user was asked', async () => {
     loaded(await stored('before'), 'before');
     await stored('theirs');
-    answer = () => stored('theirs again').then(() => true);
+    answer = async () => {
+      await stored('theirs again');
+      return conflicts.length === 1;
+    };
+    await assert.rejects(save('after'), error => hasCode(error, 'key.conflict'));
+    assert.deepEqual([conflicts.length, await value()], [2, 'theirs again']);
+  });
+
+  it('overwrites a value that keeps changing after a second question, which says so', async () => {
+    loaded(await stored('before'), 'before');
+    await stored('theirs');
+    answer = () => stored(`theirs ${conflicts.length}`).then(() => true);
     const result = await save('after');
-    assert.deepEqual([conflicts.length, await value()], [1, 'after']);
-    assert.deepEqual(result.kind === 'written' && result.before?.value, bytes('theirs again'));
+    assert.deepEqual([conflicts.map(({ isRepeated }) => isRepeated), await value()], [[false, true], 'after']);
+    assert.deepEqual(result.kind === 'written' && result.before?.value, bytes('theirs 2'));
   });
 
   it('asks again about a key that was created again while the user was asked', async () => {
@@ -533,7 +544,21 @@ describe('saving a document', function () {
       );
     });
 
-    it('is asked about once for each field that both changed, and keeps all other changes', async () => {
+    it('keeps a field that was changed again while the user was asked, unless the user insists', async () => {
+      const text = await open(deployment);
+      await set('spec.replicas', 9);
+      answer = async () => {
+        await set('spec.replicas', 10);
+        return conflicts.length === 1;
+      };
+      await assert.rejects(saveObject(deployment, scaled(text, 4)), error => hasCode(error, 'key.conflict'));
+      assert.deepEqual(
+        [conflicts.map(({ isRepeated }) => isRepeated), await fields('spec.replicas')],
+        [[false, true], [10]],
+      );
+    });
+
+    it('is asked about at most twice for a field that keeps changing, and keeps all other changes', async () => {
       const text = await open(deployment);
       await set('spec.replicas', 9);
       answer = async () => {

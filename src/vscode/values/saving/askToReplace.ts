@@ -35,7 +35,10 @@ export function createAskToReplace(
     const compare = l10n.t('Compare');
     const write = conflict.merged ? l10n.t('Apply My Changes') : l10n.t('Overwrite');
     const reload = l10n.t('Reload');
-    const options = { modal: true, detail: [detail, ...changesOf(conflict)].join('\n') };
+    const repeated =
+      conflict.isRepeated &&
+      l10n.t('It changed again while you were asked. {0} also overwrites such changes until the save is done.', write);
+    const options = { modal: true, detail: presentItems([detail, repeated, ...changesOf(conflict)]).join('\n') };
     const message = edited ?? sentenceOfChanged(conflict, current.modRevision);
     switch (await showWarningMessage(message, options, compare, write, reload)) {
       case write:

@@ -29,8 +29,9 @@ interface AppliedEdit {
 
 /**
  * The text of one save, and what the user has decided about it. A key can change several times while a question is
- * open. So an answer is about fields and not about a revision: the edit continues from the state that was asked about,
- * and only a new conflict is a new question.
+ * open. The edit continues from the state that was asked about, so a change that the user has not seen is a new
+ * question. Only the answer to such a repeated question also covers the changes that follow, as its text says. Otherwise,
+ * a field that changes every second could never be saved.
  */
 export class PendingEdit {
   private text: DocumentText;
@@ -41,8 +42,13 @@ export class PendingEdit {
   /** The edit, based on that state. It is encoded once, so that later attempts are short. */
   private edit: Promise<ValueEdit | undefined> | undefined;
   private unmerged: Uint8Array | undefined;
+  /** The fields that the user was asked about. */
+  private readonly askedFields = new Set<string>();
+  /** The fields that the user chose to overwrite, whatever other clients write to them. */
   private readonly overwrittenFields = new Set<string>();
-  /** The key whose whole value the user chose to overwrite. */
+  /** The key whose whole value the user was asked about. */
+  private askedKey: KeyValue | undefined;
+  /** The key whose whole value the user chose to overwrite, whatever other clients write to it. */
   private overwrittenKey: KeyValue | undefined;
 
   constructor(
@@ -101,10 +107,12 @@ export class PendingEdit {
     // The number of a line can stand for a different line next time, so an answer about lines is not remembered.
     const isNewConflict = lineConflicts !== undefined || conflicts.some(field => !this.overwrittenFields.has(field));
     if (lifecycle || (isNewConflict && !this.overwrittenKey)) {
-      await this.ask(stored, value, { merged });
       // A name that is shortened or hidden can stand for a different field next time.
-      for (const field of conflicts.filter(name => !name.includes('…'))) {
-        this.overwrittenFields.add(field);
+      const named = lineConflicts ? [] : conflicts.filter(name => !name.includes('…'));
+      const isRepeated = named.some(field => this.askedFields.has(field));
+      await this.ask(stored, value, { merged, isRepeated });
+      for (const field of named) {
+        (isRepeated ? this.overwrittenFields : this.askedFields).add(field);
       }
     }
     return { plaintext: value, unmerged: this.unmerged };
@@ -115,11 +123,11 @@ export class PendingEdit {
     // If the key was deleted, only the base has the style in which formatted JSON is stored.
     const edit = !current && this.text.isFormatted ? await this.readEdit() : undefined;
     const plaintext = edit?.edited ?? (await this.encode(opened?.plaintext, true));
-    const { createRevision, lease } = this.overwrittenKey ?? {};
-    const isAnswered = current && current.createRevision === createRevision && current.lease === lease;
-    if (!isAnswered || this.isClusterReplaced(current)) {
-      await this.ask(stored, plaintext, { obstacle });
-      this.overwrittenKey = current;
+    if (!isSameKey(current, this.overwrittenKey) || this.isClusterReplaced(current)) {
+      const isRepeated = isSameKey(current, this.askedKey);
+      await this.ask(stored, plaintext, { obstacle, isRepeated });
+      this.askedKey = current;
+      this.overwrittenKey = isRepeated ? current : undefined;
       this.unmerged = plaintext;
     }
     return { plaintext };
@@ -129,7 +137,7 @@ export class PendingEdit {
   private async ask(
     { current, opened, readAt }: StoredValue,
     edited: Uint8Array,
-    outcome: Pick<SaveConflict, 'merged' | 'obstacle'>,
+    outcome: Pick<SaveConflict, 'merged' | 'obstacle' | 'isRepeated'>,
   ): Promise<void> {
     if (opened && equalBytes(opened.plaintext, edited)) {
       return;
@@ -221,6 +229,11 @@ export class PendingEdit {
       return encode();
     }
   }
+}
+
+/** Returns true if a key exists, and was neither created again nor given a different lease since an earlier state. */
+function isSameKey(current: KeyValue | undefined, earlier: KeyValue | undefined): boolean {
+  return current !== undefined && current.createRevision === earlier?.createRevision && current.lease === earlier.lease;
 }
 
 /** Throws the reason why a value was not decrypted, which is more helpful than the error that it cannot be edited. */

@@ -37,6 +37,8 @@ export interface SaveConflict extends Pick<DocumentText, 'entry'> {
   readonly merged?: MergedDocument | undefined;
   /** Why the lines of a text could not be merged. */
   readonly obstacle?: MergeObstacle | undefined;
+  /** True if the same fields or the same value have changed again since the last question of this save. */
+  readonly isRepeated?: boolean;
 }
 
 /** Asks the user whether to write: `merged.value` if there is one, otherwise the text as it is. */
