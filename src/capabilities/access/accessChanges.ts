@@ -13,7 +13,7 @@ import type { EtcdStore } from '#core/etcd/etcdStore';
 import { findRegistries } from '#core/health/findRegistries';
 import { errorSentence } from '#report/errors/errorSentences';
 import { keyFromInput, prefixFromInput, quoted } from '#report/keyInput';
-import { rangeText } from '#report/keyRangeText';
+import { rangeKind, rangeText } from '#report/keyRangeText';
 import { shortened } from '#report/messageText';
 import { argument, type Capability, field, type InputShape, inputOf, type RunContext, required } from '../capability';
 import {
@@ -25,6 +25,7 @@ import {
   questionOf,
   refusedChange,
 } from '../clusterChange';
+import { prefixOverreach } from '../prefixNeighbor';
 import { findOption, refuseOptions } from '../refuseOptions';
 import type { ClusterSource } from '../source';
 import { nameToType } from '../typedConfirmation';
@@ -39,6 +40,8 @@ interface AccessPlan {
   readonly passwordOf?: string | undefined;
   /** True if the name of the connection must be typed, even if it is not marked as production. */
   readonly isDrastic?: boolean;
+  /** See `ChangeExtent`. */
+  readonly overreach?: string | undefined;
   readonly steps: (password: string) => readonly (AccessStep | false)[];
 }
 
@@ -64,13 +67,13 @@ function accessChange<Input>(
       if (!('steps' in planned)) {
         return planned;
       }
-      const { question, lines, passwordOf, isDrastic } = planned;
+      const { question, lines, passwordOf, isDrastic, overreach } = planned;
       return {
         effects: planned
           .steps('')
           .filter(step => step !== false)
           .map(({ kind, ...step }) => ({ action: kind, ...step, password: undefined })),
-        ...questionOf(configuration, { question, lines, confirmLabel: texts.title, extent: {} }),
+        ...questionOf(configuration, { question, lines, confirmLabel: texts.title, extent: { overreach } }),
         // The change is simple, but each of its lines is about who gains or loses access.
         routineLines: new Set<string>(),
         ...(isDrastic && {
@@ -199,6 +202,7 @@ export const grantCapability = accessChange(
         await warnAboutRange(source, range, signal),
         withoutEffect(access),
       ],
+      overreach: rangeKind(range) === 'prefix' ? await prefixOverreach(source, range.key, { signal }) : undefined,
       done: l10n.t('The role {role} can now {rights} {keys}.', words),
       steps: () => [
         !own && { kind: 'RoleAdd', role },

@@ -1,14 +1,13 @@
 /** Describes permissions in words, and detects those that cover different keys than they seem to. */
 
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, concatBytes } from '#core/base/bytes';
-import { type KeyRange, nextKey, prefixEnd } from '#core/base/keyRange';
+import type { KeyRange } from '#core/base/keyRange';
 import type { Access } from '#core/etcd/accessRights';
-import { delimitersFrom } from '#core/keyspace/delimiters';
 import type { KeyPermission } from '#core/keyspace/readableKeyspace';
 import { hasAsterisk, quoted } from '#report/keyInput';
 import { rangeKind } from '#report/keyRangeText';
 import { firstNames, shortened } from '#report/messageText';
+import { directoryOfPrefix, endsWithinName, findPrefixNeighbor } from '../prefixNeighbor';
 import type { ClusterSource } from '../source';
 
 /** The name of the role that can do everything, and of the user that must have it. */
@@ -31,7 +30,7 @@ export function usersOf({ users }: Access, role: string): readonly string[] {
 
 /** Returns a warning if a range probably covers different keys than intended. Reads one such key as an example. */
 export async function warnAboutRange(
-  { store, configuration }: ClusterSource,
+  source: ClusterSource,
   range: KeyRange,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
@@ -39,28 +38,19 @@ export async function warnAboutRange(
   if (hasWildcard(range)) {
     return describeWildcard(range);
   }
-  const [delimiter = bytesFromText('/')] = delimitersFrom(configuration.delimiter ?? '');
   switch (isSurprising(range) && rangeKind(range)) {
     case 'from':
       return l10n.t('The range has no end: it covers every key that sorts after {0}, with any prefix.', quoted(key));
     case 'key':
       return l10n.t('{0} is granted as a single key, which covers none of the keys below it.', quoted(key));
     case 'prefix': {
-      const directory = concatBytes(key, delimiter);
-      const beside = [
-        { key: nextKey(key), rangeEnd: directory },
-        { key: prefixEnd(directory), rangeEnd: prefixEnd(key) },
-      ].map(part => ({ ...part, limit: 1, keysOnly: true }));
       // The sentence is also true without an example, which the user may not be permitted to read.
-      const found = await store.ranges(beside, { signal }).catch(() => []);
-      const other = found.flatMap(({ keyValues }) => keyValues)[0]?.key;
-      const words = { prefix: quoted(key), directory: quoted(directory) };
-      return other
-        ? l10n.t('The prefix {prefix} also covers {other}, which is not below {directory}.', {
-            ...words,
-            other: quoted(other),
-          })
-        : l10n.t('The prefix {prefix} covers every key that begins with it, not only those below {directory}.', words);
+      const neighbor = await findPrefixNeighbor(source, key, { signal }).catch(() => undefined);
+      const words = { prefix: quoted(key), directory: quoted(directoryOfPrefix(source, key)) };
+      return (
+        neighbor?.sentence ??
+        l10n.t('The prefix {prefix} covers every key that begins with it, not only those below {directory}.', words)
+      );
     }
     default:
       return undefined;
@@ -90,11 +80,10 @@ function describeWildcard({ key, rangeEnd }: KeyRange): string {
 export function isSurprising(range: KeyRange): boolean {
   const kind = rangeKind(range);
   const last = String.fromCharCode(range.key.at(-1) ?? 0);
-  // A prefix that ends with any punctuation, such as `app-`, is taken as meant.
   return (
     hasWildcard(range) ||
     kind === 'from' ||
     (kind === 'key' && last === '/') ||
-    (kind === 'prefix' && /[a-z\d]/i.test(last))
+    (kind === 'prefix' && endsWithinName(range.key))
   );
 }

@@ -413,6 +413,21 @@ describe('creating and deleting keys', function () {
       assert.equal(await count(), 9);
     });
 
+    for (const directory of ['/compacted/', '/registry/configmaps/shop/']) {
+      it(`can be undone after a compaction: ${directory}`, async function () {
+        for (const name of ['a', 'b']) {
+          const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'shop' } };
+          await cluster.put(directory + name, JSON.stringify(object));
+        }
+        const before = valueText(await cluster.get(`${directory}b`));
+        await answering(this, ['Delete 2 Keys'], () => run(commands.deletePrefix, prefix(directory)));
+        const { revision } = await cluster.put('/later', '');
+        await cluster.etcd.etcdctl(['compact', String(revision)]);
+        await answering(this, ['Undo'], () => run(commands.undoLastChange, undefined));
+        assert.deepEqual([await count(), valueText(await cluster.get(`${directory}b`))], [3, before]);
+      });
+    }
+
     it('wants the prefix typed for more than ten keys', async function () {
       await putMany('/many/', 11);
       const wrong = await typing(this, '/many', ['Delete 11 Keys'], () => run(commands.deletePrefix, prefix('/many/')));

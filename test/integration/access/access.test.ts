@@ -54,6 +54,12 @@ describe('users, roles and permissions @newEtcd', () => {
       const covering = async (key: string) =>
         /Permissions that cover(.*)Findings/.exec((await run(store, 'access show', { key })).text)?.[1] ?? '';
       assert.match((await run(store, 'access show')).text, /'\/app' also covers '\/apple'/);
+      const toType = async (key: string) =>
+        (await run(store, 'access grant', { role: 'new', key, prefix: true, permission: 'read' })).mustType;
+      assert.deepEqual(
+        [await toType('/app'), await toType('/app/'), await toType('/ap')],
+        ['lab', undefined, undefined],
+      );
       assert.match(await covering('/apple'), /all keys.*the prefix '\/app'/);
       assert.doesNotMatch(await covering('/apq'), /the prefix/);
 

@@ -75,7 +75,7 @@ describe('the command line in the place of etcdctl', function () {
     assert.match(await run('decode', changed), /A terminal changes bytes.*exit [12]$/s);
   });
 
-  it('names each directory that the deletion of a prefix reaches', async () => {
+  it('names each directory that the deletion of a prefix reaches, and asks for more than --yes @slow', async () => {
     etcd = await startEtcd();
     for (const key of [...Array.from({ length: 12 }, (_, index) => `/s/db/k${index}`), '/s/db2/k']) {
       await etcd.etcdctl(['put', key, 'v']);
@@ -83,6 +83,12 @@ describe('the command line in the place of etcdctl', function () {
     const ask = async (prefix: string) => (await run(`delete ${prefix} --prefix`)).replaceAll(/\s+/g, ' ');
     assert.match(await ask('/s/db'), /12 keys in '\/s\/db\/', 1 key in '\/s\/db2\/'\. Did you mean '\/s\/db\/'\?/);
     assert.doesNotMatch(await ask('/s/db2'), /It reaches/);
+    // The prefix is what a script confirms for any deletion of many keys.
+    const refusal = await run('delete /s/db --prefix --yes --confirm /s/db');
+    assert.match(refusal, /exit 2$/);
+    assert.match(await run('get /s/ --prefix --count-only'), /^13\b/);
+    const [confirmation] = /--confirm=[\w.:,/-]+/.exec(refusal) ?? [];
+    assert.match(await run(`delete /s/db --prefix --yes ${confirmation}`), /Deleted 13 keys.*exit 0$/s);
   });
 
   it('reads without a quorum, and says that it can be stale', async () => {

@@ -55,6 +55,16 @@ describe('changes that must not be carried out', function () {
     }
   });
 
+  it('a prefix that covers a directory and its neighbors requires the name of the connection', async () => {
+    for (const key of ['/app/a', '/apple', '/db/a', '/db', '/job-1', '/job-2', '/配置/a', '/配置2/a']) {
+      await put(key, '1');
+    }
+    const expected = { '/app': 'test', '/配置': 'test', '/app/': undefined, '/db': undefined, '/job': undefined };
+    for (const [prefix, text] of Object.entries(expected)) {
+      assert.equal((await prefixDeletion(cluster, bytes(prefix))).mustType, text, prefix);
+    }
+  });
+
   it('a move overwrites no key, and is refused if all new names are taken', async () => {
     await put('/from/a', 'moved');
     await put('/to/a', 'kept');

@@ -3,12 +3,13 @@ import { EtcdscopeError, throwIfAborted, throwUnless } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { KeyValue } from '#core/base/keyValue';
 import type { EtcdStore } from '#core/etcd/etcdStore';
+import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { compareWithKeySample, deleteSampled, type KeySample, sampleKeys } from '#core/keyspace/sampleKeys';
 import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
 import { applyChanges } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
-import { type ChangePlan, type ChangeRebase, withCurrentStates } from '#core/writes/changePlan';
+import { type ChangePlan, type ChangeRebase, type PlannedChange, withCurrentStates } from '#core/writes/changePlan';
 import { isUnchangedSinceShown, rebaseIgnoringStatus, writeIgnoringStatus } from '#core/writes/concurrentChanges';
 import { holdsWatchedObjects } from '#core/writes/distinctRevisions';
 import { knownStatesOf } from '#core/writes/knownStates';
@@ -22,6 +23,7 @@ import type { ChangeControl } from '../../clusterChange';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, routine } from '../../clusterChange';
 import { zeroDelimitedText } from '../../keyContent';
 import { knownRegistries } from '../../knownRegistries';
+import { prefixOverreach } from '../../prefixNeighbor';
 import { applyingPlan, singleOutcome, writeOf } from '../applyPlan';
 import { outcomeSentences } from '../outcomeSentences';
 import { describeReachedDirectories } from '../reachedDirectories';
@@ -36,7 +38,7 @@ import {
   maxListedKeys,
 } from './changeLines';
 import { containerRefusal } from './containerRefusal';
-import { canUndo, type UndoableWrite } from './undoableWrite';
+import { canUndo, maxUndoBytes, type UndoableWrite } from './undoableWrite';
 
 const resourcesWithEntries: ReadonlySet<string> = new Set(['secrets', 'configmaps']);
 
@@ -44,6 +46,8 @@ const resourcesWithEntries: ReadonlySet<string> = new Set(['secrets', 'configmap
 export const maxDeletedOneByOne = 500_000;
 /** The number of keys of a prefix among which holders of locks are found. */
 const maxLockKeys = 5000;
+/** The maximum number of keys of a prefix whose values are kept for Undo. */
+const maxKeptForUndo = 20_000;
 
 /**
  * Returns the deletion of a key. Its `apply` throws `key.conflict` if more than a status has changed.
@@ -167,6 +171,9 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
   const kubernetes = kubernetesLine([prefix, ...keys], cluster.etcdPrefixes);
   const { keyValues: first } = await store.range({ ...prefixRange(prefix), keysOnly: true, limit: maxLockKeys });
   const task = l10n.t('Deleting {0}', keysText(count));
+  const kept = cluster.isFollowed ? await keepForUndo(store, prefix, sample) : undefined;
+  const undoing = undoLine(cluster, kept ? 'memory' : 'history', Boolean(kubernetes));
+  const overreach = await prefixOverreach(cluster, prefix);
   return {
     effects: [{ action: 'delete', prefix, count }],
     ...questionOf(configuration, {
@@ -183,10 +190,10 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
           l10n.t('Only the first {0} were checked for locks and elections.', keysText(maxLockKeys)),
         kubernetes,
         // The summary has the revision, except for objects, each of which is deleted in its own revision.
-        kubernetes ? undoLine(cluster, 'history', true) : routine(undoLine(cluster, 'history')),
+        kubernetes ? undoing : routine(undoing),
       ],
       list: deletedList(keys, count),
-      extent: { existingKeys: count, deletedPrefix: prefix },
+      extent: { existingKeys: count, deletedPrefix: prefix, overreach },
     }),
     task,
     apply: async context => {
@@ -196,7 +203,7 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
       throwIfAborted(context.signal);
       const range = prefixRange(prefix);
       const undo = { range, deletedPrefix: prefix, deletedSample: knownStatesOf(sample) };
-      const deletion = { store: current, prefix, sample, task, undo };
+      const deletion = { store: current, prefix, sample, task, undo, kept };
       return { ...(await (hasObjects ? deleteObjects : deleteAtOnce)(cluster, deletion, context)), changed: [range] };
     },
   };
@@ -207,21 +214,43 @@ interface ConfirmedDeletion {
   readonly prefix: Uint8Array;
   readonly sample: KeySample;
   readonly task: string;
+  /** What Undo needs to read the values from the history. */
   readonly undo: Omit<UndoableWrite, 'revision'>;
+  /** The deletion of each key with its value, at the revision of the sample; undefined if they are not kept. */
+  readonly kept: readonly PlannedChange[] | undefined;
+}
+
+/**
+ * Reads the values that Undo needs, because Kubernetes compacts the history within minutes. Returns undefined if they
+ * are too many or too large to keep in memory.
+ */
+async function keepForUndo(
+  reader: KeyspaceReader,
+  prefix: Uint8Array,
+  { count, revision }: KeySample,
+): Promise<readonly PlannedChange[] | undefined> {
+  if (count > maxKeptForUndo) {
+    return undefined;
+  }
+  const limits = { maxKeys: count, maxValueBytes: maxUndoBytes };
+  const plan = await planDeletion(readerAtRevision(reader, revision), [prefix], limits);
+  return plan && canUndo(plan.changes) ? plan.changes : undefined;
 }
 
 async function deleteAtOnce(
   { configuration }: ChangedCluster,
-  { store, prefix, sample, undo }: ConfirmedDeletion,
+  { store, prefix, sample, undo, kept }: ConfirmedDeletion,
 ): Promise<ChangeOutcome> {
   const { deleted, revision } = await deleteSampled({ reader: store, writer: store }, prefix, sample);
   const selection = selectionText(prefix, deleted, configuration);
+  // If other clients have deleted some of the keys since the question, only the history shows which ones.
+  const applied = kept?.length === deleted ? kept.map(change => ({ change, outcome: 'done' as const, revision })) : [];
   return {
     level: 'good',
     sentence: l10n.t('Deleted {0}.', selection),
     summary: l10n.t('Deleted {0} (revision {1})', selection, String(revision)),
     logLine: `Deleted ${deleted} keys below ${keyText(prefix)} on ${configuration.id}, revision ${revision}`,
-    undo: { ...undo, revision },
+    undo: writeOf(applied, undo.range) ?? { ...undo, revision },
   };
 }
 
@@ -231,7 +260,7 @@ async function deleteAtOnce(
  */
 async function deleteObjects(
   cluster: ChangedCluster,
-  { store, prefix, sample, task, undo }: ConfirmedDeletion,
+  { store, prefix, sample, task, undo, kept }: ConfirmedDeletion,
   { signal, progress }: ChangeControl,
 ): Promise<ChangeOutcome> {
   const { configuration } = cluster;
@@ -240,7 +269,8 @@ async function deleteObjects(
     throwUnless(error, 'revision.compacted', 'revision.future');
     return compareWithKeySample(store, prefix, sample);
   });
-  const plan = await planDeletion(store, [prefix], { maxKeys: maxDeletedOneByOne, maxValueBytes: 0 }, { signal });
+  const limits = { maxKeys: maxDeletedOneByOne, maxValueBytes: kept ? maxUndoBytes : 0 };
+  const plan = await planDeletion(store, [prefix], limits, { signal });
   if (!plan) {
     return { level: 'warning', sentence: tooManyText(maxDeletedOneByOne) };
   }
@@ -269,12 +299,14 @@ async function deleteObjects(
   const deleted = changes.filter(({ outcome }) => outcome === 'done').length;
   const all = selectionText(prefix, changes.length, configuration);
   const isWhole = deleted === changes.length;
+  const write = writeOf(changes, undo.range);
+  const fromHistory = write && { ...undo, revision, deletionSpared: sparedKeys(changes) };
   const done = isWhole ? l10n.t('Deleted {0}.', all) : l10n.t('Deleted {0} of {1}.', numberText(deleted), all);
   return {
     level: isWhole ? 'good' : 'warning',
     sentence: withReason(cluster, outcomeSentences(changes, changes.length, done), reason),
     logLine: `Deleted ${deleted} of ${changes.length} keys one by one on ${configuration.id}`,
-    undo: writeOf(changes, undo.range) && { ...undo, revision, deletionSpared: sparedKeys(changes) },
+    undo: canUndo(plan.changes) ? write : fromHistory,
   };
 }
 
