@@ -56,6 +56,7 @@ import { describeStoredKey } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
 import { isSecretName } from '#core/kubernetes/secretNames';
+import { definesSecretValues } from '#core/kubernetes/secretObjects';
 import { isSecretText, shownMessage } from '#core/kubernetes/shownValue';
 import { outlineOfText } from '#core/kubernetes/textOutline';
 import { maxAtOnce, maxRenderedAtOnce } from '#core/kubernetes/textThread';
@@ -120,6 +121,7 @@ function attempt(work: () => unknown): unknown {
 export const workOnTexts: readonly HostileWork<string>[] = [
   { name: 'outline', run: outlineOfText },
   { name: 'credentials', run: text => [credentialsIn(text), isSecretName(text), replaceOpaque(text, text, () => '')] },
+  { name: 'definition of a Secret', run: text => definesSecretValues(`${text} kind: Secret ${text}`) },
   { name: 'secret text', run: text => isSecretText(bytesFromText('/a'), text, registryPrefixes) },
   { name: 'message of an Event', run: text => shownMessage(text, [text.slice(0, 8)]) },
   {

@@ -11,6 +11,8 @@ import { SecretCopies } from './secretCopies';
 import { definesSecretValues, isSecretObject, secretFieldsOf } from './secretObjects';
 import { holdsCredential, lastApplied } from './shownValue';
 
+const secretKindName = new RegExp(`Secret|EncryptionConfig|OAuth|${helmReleaseStart}`);
+
 /**
  * Returns a value whose object has placeholders for the values of each Secret in it, and for their copies in
  * annotations. `encodeEdit` fills them in again. Fields without a name are omitted, because they can be secret too.
@@ -41,7 +43,14 @@ export function findValuesToHide(
   if (object === undefined || problem || structure || Object.keys(object ?? {}).length === 0) {
     return isSecretObject(decoded) || definesSecretValues(latin1FromBytes(value)) ? 'whole' : undefined;
   }
-  let isFound = isSecretObject(decoded);
+  if (isSecretObject(decoded)) {
+    return 'fields';
+  }
+  // Most values name no such kind, and visiting all fields of a large one would block the event loop.
+  if (!secretKindName.test(latin1FromBytes(value))) {
+    return undefined;
+  }
+  let isFound = false;
   replaceSecrets(object, [], [], (_path, secret) => {
     isFound = true;
     return secret;

@@ -31,12 +31,15 @@ import { existingKey, givenKey } from './givenKey';
 /** Milliseconds. */
 const statusTime = 2000;
 
-/** Copies the value of a key as its document shows it: a Kubernetes object as YAML, other text as it is. */
+/**
+ * Copies the value of a key as its document shows it: a Kubernetes object as YAML, other text as it is. The values of
+ * Secrets are not hidden.
+ */
 export async function copyValue(_services: Services, row: unknown): Promise<void> {
   const target = givenKey(row);
   if (target) {
     const { revision } = target;
-    const bytes = await vscode.workspace.fs.readFile(uriFromKey(target, { revision }));
+    const bytes = await vscode.workspace.fs.readFile(uriFromKey(target, { revision, isExport: true }));
     const text = textFromBytes(bytes);
     await vscode.env.clipboard.writeText(text ?? Buffer.from(bytes).toString('base64'));
     setStatusBarMessage(text === undefined ? l10n.t('Value copied as base64') : l10n.t('Value copied'), statusTime);
@@ -53,7 +56,7 @@ export async function saveValue({ connections }: Services, row: unknown): Promis
   const title = l10n.t('Save Value to File');
   const reader = await connections.reader(target.connectionId);
   const stored = await existingKey(reader, target);
-  const shown = await vscode.workspace.fs.readFile(uriFromKey(target, { revision }));
+  const shown = await vscode.workspace.fs.readFile(uriFromKey(target, { revision, isExport: true }));
   const formats = [
     {
       label: l10n.t('As in the Editor'),

@@ -22,6 +22,7 @@ import { toEncoding } from '../../shared/values/textEncoding';
 import type { DocumentStates } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
 import { isKeyDocument } from '../openDocuments';
+import type { BaseRevision } from '../saving/baseRevision';
 import type { EditProblems } from './editProblems';
 
 /** What a text is compared with. */
@@ -116,7 +117,7 @@ export class EditCheck implements Disposable {
     }
     this.running.add(id);
     try {
-      const stored = await this.storedValue(id, target, base.revision);
+      const stored = await this.storedValue(id, target, base);
       const isCurrent = () => document.version === version && document.isDirty && !document.isClosed;
       if (stored && isCurrent()) {
         const { isConflict } = stored;
@@ -155,8 +156,13 @@ export class EditCheck implements Disposable {
   private async storedValue(
     id: string,
     { connectionId, key }: KeyTarget,
-    revision: bigint,
+    { revision, facts, textValue, value }: BaseRevision,
   ): Promise<StoredValue | undefined> {
+    const shown = textValue ?? value;
+    if (facts?.secretValues === 'hidden' && shown) {
+      // The placeholders stand for the values of the base. A save merges what others have changed since.
+      return { value: (await this.parts.atRest.open({ connectionId, key }, shown)).plaintext, isConflict: false };
+    }
     const kept = this.stored.get(id);
     if (kept?.revision === revision) {
       return kept;
