@@ -1,5 +1,6 @@
 /** The one way to run a capability. Every front end gets its answer here, and so with the same names, keys and gaps. */
 
+import { isRecord } from '#core/base/collections';
 import { EtcdscopeError, hasCode } from '#core/base/errors';
 import type { AuditLog } from '#core/kubernetes/auditLog';
 import type { Button } from '#report/buttons';
@@ -13,6 +14,7 @@ import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/shared/atRestValues';
 import { decrypting } from './encryption/shared/decrypting';
 import { explainDenial } from './explainDenial';
+import { explainWildcardOfInput } from './literalWildcard';
 import { withResolvedName } from './namedInput';
 import type { Named } from './search/shared/resolveName';
 import type { Source } from './source';
@@ -101,6 +103,8 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
   const readsKeys = capability.effect === 'reads' && (capability.needs === 'keyspace' || capability.needs === 'file');
   const use = (each: Source) => (readsKeys ? completeness.uses(each) : each);
 
+  let wildcardAdvice: string | undefined;
+
   /** Runs a part of the work. */
   async function guarded<T>(work: () => Promise<T>): Promise<T> {
     const replays = source?.store?.onWillReplay(revisions => warn(longReplaySentence(revisions)));
@@ -111,7 +115,9 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
         // It can be missing because the file is corrupted.
         await completeness.settle(host.signal);
       }
-      throw await explainDenial(completeness.explain(error), source, host.signal);
+      // Only a terminal shows the warnings of a run that fails.
+      const advised = host.medium === 'terminal' ? error : withAdvice(error, wildcardAdvice);
+      throw await explainDenial(completeness.explain(advised), source, host.signal);
     } finally {
       replays?.dispose();
     }
@@ -137,6 +143,12 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
     askNewPassword: host.askNewPassword,
     ...(source && (await openValues(capability, use(source), host))),
   };
+  if (source && isRecord(typedInput)) {
+    wildcardAdvice = await guarded(() => explainWildcardOfInput(capability, source.reader, typedInput, unnamed));
+  }
+  if (wildcardAdvice) {
+    warn(wildcardAdvice);
+  }
   const [input, resolved] = source
     ? await guarded(() => withResolvedName(capability, source, typedInput, unnamed))
     : [typedInput, unnamed];
@@ -166,6 +178,12 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
       return collectGaps();
     },
   };
+}
+
+function withAdvice(error: unknown, advice: string | undefined): unknown {
+  return advice && hasCode(error, 'key.notFound')
+    ? new EtcdscopeError('key.notFound', { ...error.facts, advice })
+    : error;
 }
 
 function isSource(opened: object): opened is Source {

@@ -131,6 +131,9 @@ function createProgram(session: Session): Program {
       if (kubeconfig === '' || kubeContext === '') {
         throw new UsageError('The context or the kubeconfig is empty. Check the variables in the command.');
       }
+      if (options.kubeNamespace !== undefined && !(kubeContext ?? kubeconfig) && !isKubectlPlugin) {
+        throw new UsageError('--kube-namespace requires --kube-context. For the namespace of objects, use -n.');
+      }
       // The error for a missing file would repeat it.
       if (/^K10[\da-f]*::/.test(options.encryptionConfiguration ?? '')) {
         throw new UsageError('Give the file with the token, not the token itself: other users can see options.');

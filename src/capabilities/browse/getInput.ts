@@ -5,7 +5,6 @@ import { field, inputOf, inTerminal } from '../capability';
 import { atField } from '../keyContent';
 import { limitField, pageFields } from '../listed';
 import { namespaceFields, objectField, rangeFields } from '../nameFields';
-import { refuseOptions } from '../refuseOptions';
 import type { Named } from '../search/shared/resolveName';
 import type { TableRequest } from './shared/objectTables';
 
@@ -46,10 +45,6 @@ export const getInput = inputOf({
   maxModRev: revision(l10n.t('Only keys that were last written at this revision or earlier.')),
 });
 export type GetInput = ShapeType<typeof getInput>;
-
-export function refusePage(input: GetInput): void {
-  refuseOptions(input, ['limit', 'skip'], l10n.t('This format'));
-}
 
 export function tableRequest(input: GetInput, { key, directories = [key] }: Named): TableRequest {
   const { at, selector, limit, skip } = input;

@@ -13,10 +13,11 @@ import { compressedObjectsText, compressedObjectText } from '#report/compressedT
 import { keysText } from '#report/messageText';
 import { jsonLine } from '#report/writers/dataFormats';
 import type { RunContext } from '../capability';
+import { streamPage } from '../listed';
 import type { Named } from '../search/shared/resolveName';
 import type { Source } from '../source';
 import { AlignedLines } from './alignedLines';
-import { type GetInput, refusePage } from './getInput';
+import type { GetInput } from './getInput';
 import { HeldSize } from './heldSize';
 import { printed, type ReadValue, readNamedValue, readValue, recordJson, yamlOf } from './readValue';
 import { selectObjects } from './selectObjects';
@@ -59,10 +60,9 @@ async function* readObjects(
   input: GetInput,
   context: RunContext,
 ): AsyncGenerator<ReadValue> {
-  refusePage(input);
   let omitted = 0;
   let compressed = 0;
-  for await (const { stored, revision } of selectObjects(source, named, input, context)) {
+  for await (const { stored, revision } of streamPage(selectObjects(source, named, input, context), input)) {
     const read = await readValue(source, stored, revision, input, context);
     if (read.content.format === 'kubernetes-compressed') {
       compressed++;

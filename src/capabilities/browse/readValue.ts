@@ -21,6 +21,7 @@ import type { ReportView } from '#report/reportView';
 import { jsonText } from '#report/writers/dataFormats';
 import type { RunContext } from '../capability';
 import { readerAt, readPlaintext, readShownContent } from '../keyContent';
+import { refuseOptions } from '../refuseOptions';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { breaksList, chooseEditMode } from '../values/shared/documentFormat';
@@ -53,6 +54,7 @@ export async function readNamedValue(source: Source, input: GetInput, context: R
   if ((input.selector ?? input.fieldSelector) !== undefined) {
     throw new EtcdscopeError('input.notOneObject', { name: input.key, reason: 'selector' });
   }
+  refuseOptions(input, ['skip'], l10n.t('One key'));
   const key = keyFromInput(input.key);
   const reader = await readerAt(source.reader, input.at, context, key);
   const current = input.at === undefined ? context.named?.read : undefined;

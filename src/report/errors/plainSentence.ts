@@ -30,7 +30,10 @@ export function plainSentence(error: unknown, connections: KnownConnections): st
     return sentences(errorSentence(error, connections), error.facts.gaps);
   }
   if (error.code === 'key.notFound') {
-    const sentence = withSuggestion(missingKeySentence(error), error.facts.meant);
+    const sentence = sentences(
+      withSuggestion(missingKeySentence(error), error.facts.meant),
+      error.facts.advice?.toString(),
+    );
     // A similar name must not suggest that the object has never existed.
     return error.facts.isSimilar
       ? `${sentence} ${l10n.t('If the key was deleted, a backup or a write-ahead log can still have it.')}`

@@ -232,6 +232,15 @@ describe('the tools for agents', function () {
     const refused = /^ERROR There is no such connection/;
     assert.match(await list('lab'), /0 keys/);
     assert.match(await list('prod'), refused);
+    for (const input of [
+      { what: 'get', key: '/a/*' },
+      { what: 'list', prefix: '/a/*' },
+    ]) {
+      assert.match(
+        await call(client, 'etcd_read', { connection: 'lab', ...input }),
+        /not a wildcard.*etcdscope search/,
+      );
+    }
     assert.match(await list(), /^ERROR "connection" is required/);
     for (const from of ['prod', fixture('kubernetes-a/snapshot.db.gz')]) {
       assert.match(await call(client, 'etcd_changes', { connection: 'lab', what: 'diff', from }), refused);

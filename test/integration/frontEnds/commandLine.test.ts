@@ -79,7 +79,7 @@ describe('the command line', function () {
     const cases: readonly (readonly [number, RegExp, ...string[]])[] = [
       [1, /^'\/missing' does not exist\.$/m, 'get', '/missing'],
       [1, /Nothing was found\s+Only the names of keys/, 'search', 'no-such-name'],
-      [1, /Nothing was found.*\s+Only a field that exists/, 'search', 'spec.replcas > 1', '--in=fields'],
+      [1, /Nothing was found.*\s+Only a field with a string/, 'search', 'spec.replcas > 1', '--in=fields'],
       [1, /namespace sohp does not exist/, 'search', 'kind = Pod', '--in=fields', '-n', 'sohp'],
       [1, /Did you mean "deployments -n shop"/, 'search', 'deploymnets', '-n', 'shop'],
       [1, /Did you mean "-A deployments web"/, 'search', '--', '-A deploymnt web'],

@@ -67,8 +67,9 @@ export async function selectDeleted(
 ): Promise<SelectedDeletions> {
   const { findSource, signal } = options;
   const source = findSource(search.sources[0].connectionId);
+  const listKeys = () => search.sources.flatMap(({ keys }) => keys.map(({ key }) => key));
   const explain = async ({ prefix, filter }: DeletedSelection) =>
-    source && noMatchReason(source, filter?.text ?? '', { prefix: keyText(prefix), use: 'restore', signal });
+    source && noMatchReason(source, filter?.text ?? '', { prefix: keyText(prefix), deleted: listKeys(), signal });
   let selection = given;
   let matching = findMatchingRows(search, selection);
   let noMatch = matching.length === 0 ? await explain(selection) : undefined;

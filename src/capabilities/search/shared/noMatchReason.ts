@@ -2,19 +2,25 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import type { CallOptions } from '#core/base/keyValue';
 import { countKeys } from '#core/keyspace/countKeys';
-import { isPathPattern } from '#core/keyspace/keyPattern';
+import { isPathPattern, keyPattern } from '#core/keyspace/keyPattern';
 import { keyText } from '#core/keyspace/keyText';
 import { searchKeys } from '#core/keyspace/searchKeys';
 import { parseObjectQuery } from '#core/kubernetes/objectQuery';
 import { unknownLayoutText } from '#report/errors/texts/inputTexts';
 import { noKeysText, prefixFromInput, quoted } from '#report/keyInput';
 import { nameText } from '#report/messageText';
-import { type PatternUse, wildcardInKeyText } from '#report/wildcardTexts';
+import { wildcardInKeyText } from '#report/wildcardTexts';
 import { lacksNamespace } from '../../knownRegistries';
 import type { Source } from '../../source';
 import { hidesNamespace } from '../unknownLayout';
 import { keyQuery, type QueryScope, scopedText } from './keyQuery';
 import { meaningOfQuery } from './resolveName';
+
+interface NoMatchOptions extends CallOptions, QueryScope {
+  readonly prefix?: string | undefined;
+  /** Present if deleted keys were searched, instead of the current ones. */
+  readonly deleted?: readonly Uint8Array[];
+}
 
 /**
  * Returns why a text for `keyQuery` cannot match what the user means, so that an empty list is no all-clear.
@@ -23,7 +29,7 @@ import { meaningOfQuery } from './resolveName';
 export async function noMatchReason(
   source: Source,
   typed: string,
-  options: CallOptions & QueryScope & { readonly prefix?: string | undefined; readonly use?: PatternUse },
+  options: NoMatchOptions,
 ): Promise<{ readonly reason?: string | undefined; readonly full?: string | undefined }> {
   const text = scopedText(typed, options);
   const { typedWords, namespace, readings } = parseObjectQuery(text);
@@ -32,7 +38,8 @@ export async function noMatchReason(
   }
   const prefix = prefixFromInput(options.prefix ?? '');
   if (prefix.length > 0 && (await countKeys(source.reader, prefix, { signal: options.signal })) === 0) {
-    return { reason: presentItems([noKeysText(prefix), wildcardInKeyText(keyText(prefix), options.use)]).join(' ') };
+    const advice = wildcardInKeyText(keyText(prefix), options.deleted ? 'restore' : 'read');
+    return { reason: presentItems([noKeysText(prefix), advice]).join(' ') };
   }
   const { full, meant = full } = await meaningOfQuery(source, text, { signal: options.signal });
   if (namespace !== undefined && (await hidesNamespace(source.reader, namespace, options))) {
@@ -56,15 +63,20 @@ export async function noMatchReason(
 }
 
 /** Returns a sentence if a path matches no whole key, but is a part of one. */
-async function explainPath({ reader }: Source, words: readonly string[], { signal }: CallOptions) {
+async function explainPath({ reader }: Source, words: readonly string[], { deleted, signal }: NoMatchOptions) {
   if (!words.some(isPathPattern)) {
     return undefined;
   }
-  const { matches } = keyQuery(words.join(' '), reader.etcdPrefixes);
-  let similar: Uint8Array | undefined;
-  for await (const { key } of searchKeys(reader, words.join(' '), { signal })) {
+  const text = words.join(' ');
+  const { matches } = keyQuery(text, reader.etcdPrefixes);
+  const hasWords = keyPattern(text);
+  let similar = deleted?.find(key => hasWords(keyText(key)) && !matches(key));
+  if (deleted && !similar) {
+    return undefined;
+  }
+  for await (const { key } of searchKeys(reader, text, { signal })) {
     if (matches(key)) {
-      // The caller has searched other keys, such as the deleted ones.
+      // The path is right, and something else has excluded its keys.
       return undefined;
     }
     similar ??= key;

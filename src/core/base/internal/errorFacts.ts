@@ -7,6 +7,7 @@ export interface FactTypes {
   alert: string;
   answer: string;
   asked: number;
+  advice: string;
   attempts: number;
   buckets: number;
   bytes: number;
@@ -154,7 +155,7 @@ export interface FactsByCode {
   'auth.permissionDenied': 'readable' | 'role' | 'username' | 'writable';
   'store.readOnly': 'protectedBy';
   'store.protectionUnknown': 'host' | 'protectedBy';
-  'key.notFound': 'gaps' | 'isPrefix' | 'isSimilar' | 'isUncertain' | 'lastRevision' | 'meant' | 'omitted';
+  'key.notFound': 'advice' | 'gaps' | 'isPrefix' | 'isSimilar' | 'isUncertain' | 'lastRevision' | 'meant' | 'omitted';
   'key.conflict': 'actual' | 'attempts' | 'changed' | 'expected';
   'key.tooLong': 'bytes' | 'maxBytes';
   'revision.compacted': 'compactRevision' | 'revision';
