@@ -10,11 +10,20 @@ export class ExportScript {
   readonly header = `${exportHeaders.script} with etcdctl. Run it with bash: etcdscope cannot import it.
 { # bash reads up to the matching brace before it runs anything, so a script that is cut off writes no key.
 # Each former lease is replaced by a new one with the time that it had left. No client renews the new leases.
-# The script overwrites keys that exist. A key that was exported without a lease then loses the lease that it has.
+# The script overwrites keys that exist, except those with a lease, which belong to running processes.
+# To overwrite those too, set OVERWRITE_LEASED=1.
 # Set ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY first.
 # For a user, set ETCDCTL_USER to NAME:PASSWORD. Without the password, etcdctl would send values to the server in its place.
 set -euo pipefail
 unset ETCDCTL_WRITE_OUT
+is_free() {
+  [ "\${OVERWRITE_LEASED:-}" != 1 ] || return 0
+  fields=$(etcdctl get --keys-only --write-out=fields -- "$1") || exit
+  [[ $fields =~ $'\\n"Lease" : '[^0] ]] || return 0
+  printf 'Not written, because it has a lease: %q\\n' "$1" >&2
+  failed=1
+  return 1
+}
 { :
 `;
   /** The name of the variable that has the new lease, by the ID of the former one. */
@@ -24,8 +33,8 @@ unset ETCDCTL_WRITE_OUT
   constructor(private readonly onGap: ((gap: ExportGap) => void) | undefined) {}
 
   get footer(): string {
-    const checkLeases = `[ -z "\${failed:-}" ] || { echo 'Some keys with a lease were not written: see the errors above.' >&2; exit 1; }\n`;
-    return `}\n${this.variables.size === 0 ? '' : checkLeases}}\n`;
+    const checkLeases = `[ -z "\${failed:-}" ] || { echo 'Some keys were not written: see the errors above.' >&2; exit 1; }\n`;
+    return `}\n${checkLeases}}\n`;
   }
 
   /** Returns the lines for a key. */
@@ -41,7 +50,7 @@ unset ETCDCTL_WRITE_OUT
       return `# Left out, because no shell can pass a zero byte in a key: ${escaped(key)}`;
     }
     if (lease === 0n) {
-      return formatPut(key, value, '');
+      return ifFree(key, formatPut(key, value, ''));
     }
     if (!time) {
       this.onGap?.('unknownTime');
@@ -53,8 +62,13 @@ unset ETCDCTL_WRITE_OUT
     // etcdctl prints "lease ID granted with TTL(60s)".
     const grant = known ? '' : `${variable}=$(etcdctl lease grant ${Math.max(1, time.remaining)} | cut -d ' ' -f 2)\n`;
     // A short lease can expire while the script runs. That must not keep the other keys from being written.
-    return `${grant}${formatPut(key, value, ` --lease="$${variable}"`)} || failed=1`;
+    return grant + ifFree(key, `${formatPut(key, value, ` --lease="$${variable}"`)} || failed=1`);
   }
+}
+
+/** A put of etcdctl removes or replaces the lease that a key has. */
+function ifFree(key: Uint8Array, command: string): string {
+  return `if is_free $'${escaped(key)}'; then ${command}; fi`;
 }
 
 function formatPut(key: Uint8Array, value: Uint8Array, options: string): string {
