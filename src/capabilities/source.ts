@@ -39,6 +39,8 @@ interface CommonSource {
 interface DumpOrigin {
   /** The longest directory that has all of its keys. A file does not say which prefix was dumped. */
   readonly directory: Uint8Array;
+  /** False for a flat map, which does not say whether a key has a lease. */
+  readonly hasLeases: boolean;
   /** What makes its keys doubtful, as sentences. */
   readonly warnings: readonly string[];
 }

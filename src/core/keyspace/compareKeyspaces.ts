@@ -1,10 +1,16 @@
 /** Compares two keyspaces. */
-import { compareBytes, emptyBytes, equalBytes } from '../base/bytes';
+import { compareBytes, emptyBytes } from '../base/bytes';
 import { throwIfAborted } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { withoutBytes } from '../base/keyValue';
 import { addLeases } from './internal/addLeases';
-import { ComparedSide, KeySequence, ValueComparison } from './internal/compare/comparedSide';
+import {
+  ComparedSide,
+  compareStates,
+  KeySequence,
+  type StateDifference,
+  ValueComparison,
+} from './internal/compare/comparedSide';
 import type { KeyspaceReader } from './keyspaceReader';
 
 // Determines whether two sides are states of one history, in which equal revisions of a key mean equal values. The ids
@@ -111,6 +117,8 @@ export interface CompareOptions extends CallOptions {
   readonly rightRevision?: bigint;
   /** Reads every value of both sides, even if the revisions of a key are equal. */
   readonly everyValue?: boolean;
+  /** Also finds keys with the same value that have a lease on only one side. */
+  readonly comparesLeases?: boolean;
   /** Finds only the keys that exist on one side, and reads no values. */
   readonly keysOnly?: boolean;
   /**
@@ -192,7 +200,7 @@ interface Trusted {
 }
 
 /** The states of a key on both sides, one of which can be absent. */
-type Pair = readonly [left: KeyValue | undefined, right: KeyValue | undefined];
+type Pair = readonly [left: KeyValue | undefined, right: KeyValue | undefined, what?: StateDifference | undefined];
 
 class Comparison {
   private readonly found = { created: 0, changed: 0, deleted: 0 };
@@ -209,7 +217,7 @@ class Comparison {
     private readonly prefix: Uint8Array,
     private readonly options: CompareOptions,
   ) {
-    this.values = new ValueComparison(left, right);
+    this.values = new ValueComparison(left, right, options.comparesLeases ?? false);
     this.total = left.count + right.count;
     this.basis = options.everyValue ? 'values' : 'revisions';
   }
@@ -284,7 +292,7 @@ class Comparison {
     }
     yield* this.decide(waiting);
     const differ = await this.values.differing(newest.keys, this.options);
-    return differ.includes(true) ? {} : 'all';
+    return differ.some(what => what === 'value' || what === 'lease') ? {} : 'all';
   }
 
   /** Reads all values. Of the keys that were already decided, yields only those that were wrongly considered equal. */
@@ -294,15 +302,27 @@ class Comparison {
     for await (const pairs of this.pages(false)) {
       for (const pair of pairs) {
         const [left, right] = pair;
-        if (left && right && areEqual(left, right)) {
+        const what = left && right && this.compareRead(left, right);
+        if (what === 'none') {
           continue;
         }
         const isDecided = trusted.before === undefined || compareBytes(keyOf(pair), trusted.before) < 0;
         if (!isDecided || (left && right && hasEqualRevisions(left, right))) {
-          yield* this.differencesOf(pair);
+          yield* this.differencesOf([left, right, what]);
         }
       }
     }
+  }
+
+  /**
+   * Without a value, only the revision can show that nothing was written. A log does not know the other numbers of such
+   * a key.
+   */
+  private compareRead(left: KeyValue, right: KeyValue): StateDifference {
+    if (left.isValueMissing || right.isValueMissing) {
+      return left.modRevision === right.modRevision ? 'none' : 'value';
+    }
+    return compareStates(left, right, this.options.comparesLeases ?? false);
   }
 
   /** Yields the keys of both sides in order, as pairs. */
@@ -334,8 +354,9 @@ class Comparison {
   private async *decide(pairs: readonly Pair[]): AsyncGenerator<KeyDifference, void, undefined> {
     const inDoubt = pairs.flatMap(([left, right]) => (left && right ? [left.key] : []));
     const differ = (await this.values.differing(inDoubt, this.options)).values();
+    const decided = pairs.map(([left, right]): Pair => [left, right, left && right && differ.next().value]);
     // Another write, whose value is unknown, is a change.
-    yield* this.tellWithLeases(pairs.filter(([left, right]) => !left || !right || differ.next().value !== false));
+    yield* this.tellWithLeases(decided.filter(([, , what]) => what !== 'none'));
   }
 
   /** Yields the differences of keys that were read without their values. */
@@ -346,16 +367,16 @@ class Comparison {
       return addLeases(side, states, { revision: side.revision, signal });
     };
     const [lefts, rights] = await Promise.all([read(this.left, 0), read(this.right, 1)]);
-    for (const index of pairs.keys()) {
-      yield* this.differencesOf([lefts[index], rights[index]]);
+    for (const [index, [, , what]] of pairs.entries()) {
+      yield* this.differencesOf([lefts[index], rights[index], what]);
     }
   }
 
-  private *differencesOf([left, right]: Pair): Generator<KeyDifference, void> {
+  private *differencesOf([left, right, what]: Pair): Generator<KeyDifference, void> {
     const difference = differenceOf(left, right);
     if (difference) {
       this.found[difference.kind]++;
-      yield difference;
+      yield what === 'lease' ? { ...difference, isLeaseOnly: true } : difference;
     }
   }
 }
@@ -389,16 +410,6 @@ function compareNextKeys(left: Uint8Array | undefined, right: Uint8Array | undef
   return right ? compareBytes(left, right) : -1;
 }
 
-/**
- * Without a value, only the revision can show that nothing was written. A log does not know the other numbers of such a
- * key.
- */
-function areEqual(left: KeyValue, right: KeyValue): boolean {
-  return left.isValueMissing || right.isValueMissing
-    ? left.modRevision === right.modRevision
-    : equalBytes(left.value, right.value);
-}
-
 function keyOf([left, right]: Pair): Uint8Array {
   return (left ?? right)?.key ?? emptyBytes;
 }
@@ -414,6 +425,8 @@ export interface KeyDifference {
   readonly left?: KeyNumbers;
   /** Absent if the key does not exist on the right side. */
   readonly right?: KeyNumbers;
+  /** True if the values are equal, and only one side has a lease. */
+  readonly isLeaseOnly?: boolean;
   /** True if no file has the value of the left side. */
   readonly isValueMissing?: boolean;
   /** True if the left side is a log that leaves doubts about it, as in `KeyValue`. */

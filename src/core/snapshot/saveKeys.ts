@@ -8,9 +8,14 @@ import { writeSnapshot } from './internal/rebuild/writeSnapshot';
  * @param file An empty file that is open for reading and writing.
  * @throws EtcdscopeError `snapshot.notSaved`, `snapshot.unreadable`.
  */
-export async function saveKeys(file: number, keys: readonly Pick<KeyValue, 'key' | 'value'>[]): Promise<void> {
-  const numbers = { createRevision: 1n, modRevision: 1n, version: 1n, lease: 0n, isDeletion: false };
-  const records = keys.map(({ key, value }) => ({ key, value, ...numbers })).sort((a, b) => compareBytes(a.key, b.key));
+export async function saveKeys(
+  file: number,
+  keys: readonly (Pick<KeyValue, 'key' | 'value'> & Partial<Pick<KeyValue, 'lease'>>)[],
+): Promise<void> {
+  const numbers = { createRevision: 1n, modRevision: 1n, version: 1n, isDeletion: false };
+  const records = keys
+    .map(({ key, value, lease = 0n }) => ({ key, value, lease, ...numbers }))
+    .sort((a, b) => compareBytes(a.key, b.key));
   const content = { records, count: records.length, compactRevision: 0n, buckets: () => new Map() };
   for (const _share of writeSnapshot(file, content)) {
     await yieldIfDue();

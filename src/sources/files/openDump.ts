@@ -28,7 +28,7 @@ export async function openDump(
   path: string,
   options: DumpOptions,
 ): Promise<SnapshotSource & { close(): Promise<void> }> {
-  const { keys, warnings, prefix } = await readDumpFile(path, options);
+  const { keys, warnings, prefix, format } = await readDumpFile(path, options);
   const folder = await temporaryFolder();
   try {
     const copy = join(folder.path, 'dump.db');
@@ -50,7 +50,7 @@ export async function openDump(
       );
     return {
       ...snapshotSource(configuration, store, {}),
-      dump: { directory, warnings },
+      dump: { directory, warnings, hasLeases: format !== 'map' },
       close: () => store.close().finally(folder.remove),
     };
   } catch (error) {

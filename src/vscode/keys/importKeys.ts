@@ -1,19 +1,18 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import type { DumpFile } from '#capabilities/dumpFile';
-import { importTexts, parseTimeToLive, readImportedFile } from '#capabilities/keys/index';
+import { importTexts, readImportedFile } from '#capabilities/keys/index';
 import { emptyBytes } from '#core/base/bytes';
-import { EtcdscopeError, throwUnless } from '#core/base/errors';
+import { type EtcdscopeError, throwUnless } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { DumpFormat, DumpOptions } from '#core/inspection/keyDump';
 import { describeAmbiguity, describeMissingLines } from '#report/errors/texts/dumpTexts';
 import { shortened } from '#report/messageText';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { chooseWritableConnection, connectionOfRow } from '../shared/dialogs/chooseConnection';
-import { showInputBox, showWarningMessage } from '../shared/dialogs/dialogs';
+import { showWarningMessage } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';
 import type { Services } from '../shared/services';
-import { findTimeProblem } from './leaseCommands';
 import { offeringRetry } from './tryAgain';
 import { writeKeys } from './writeKeys';
 
@@ -41,7 +40,7 @@ export async function importKeys(services: Services, row: unknown): Promise<void
     return;
   }
   const texts = importTexts(file.fsPath, configuration, dump);
-  const newLeases = { isWanted: false, findSeconds: (id: bigint) => dump.timesToLive.get(id), askSeconds };
+  const newLeases = { isWanted: false, findSeconds: (id: bigint) => dump.timesToLive.get(id) };
   const nothing = (cluster: string) => l10n.t('Nothing was imported: {0} did not answer.', cluster);
   await offeringRetry(services, nothing, () => writeKeys(services, configuration.id, dump.keys, texts, newLeases));
 }
@@ -79,17 +78,4 @@ async function askFormat(name: string, { facts }: EtcdscopeError): Promise<DumpF
     ...formats.map(format => labels[format]),
   );
   return formats.find(format => labels[format] === answer);
-}
-
-async function askSeconds(): Promise<number> {
-  const typed = await showInputBox({
-    title: l10n.t('Time to Live of the New Leases'),
-    prompt: l10n.t('The file does not say when its leases expire. Enter a time, such as 30s, 10m or 2h.'),
-    validateInput: findTimeProblem,
-  });
-  const seconds = parseTimeToLive(typed ?? '');
-  if (seconds === undefined) {
-    throw new EtcdscopeError('cancelled');
-  }
-  return seconds;
 }

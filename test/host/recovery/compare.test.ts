@@ -169,7 +169,7 @@ describe('comparing and restoring', function () {
     assert.equal(valueText(await get('changed')), 'new');
   });
 
-  it('restores a changed and a deleted key, and keeps a lease', async function () {
+  it('restores a changed and a deleted key, and says that a key loses its lease', async function () {
     await compare(this, 'Writable');
     const answers = ['Restore Key', 'Restore Key', 'Include Leased Keys…', 'Restore Key'];
     const { dialogs } = await answering(this, answers, async () => {
@@ -185,7 +185,7 @@ describe('comparing and restoring', function () {
     );
     const leased = await get('leased');
     assert.equal(valueText(leased), 'old leased');
-    assert.notEqual(leased?.lease, 0n);
+    assert.equal(leased?.lease, 0n);
     assert.match(
       dialogs[0]?.detail ?? '',
       /^This discards .*\n.*\nConnection: Writable .*\nFrom: before\.db @ \d+\nThe current value, last/,
@@ -194,7 +194,7 @@ describe('comparing and restoring', function () {
     assert.match(dialogs[0]?.message ?? '', /and overwrite its current value\?$/);
     assert.match(dialogs[1]?.detail ?? '', /does not exist and will be created\.\nThe value will be: .?old deleted/);
     assert.match(dialogs[2]?.message ?? '', /^NOT WRITTEN, because they now have a different lease/);
-    assert.match(dialogs[3]?.detail ?? '', /OVERWRITTEN, although[\s\S]*keeps its lease/);
+    assert.match(dialogs[3]?.detail ?? '', /OVERWRITTEN, although[\s\S]*loses its current lease/);
     await eventually('the diff to close', () =>
       tabs().every(({ input }) => !(input instanceof vscode.TabInputTextDiff)),
     );

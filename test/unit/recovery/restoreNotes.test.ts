@@ -28,7 +28,7 @@ describe('what to know before restoring a key', () => {
 
   it('tells what becomes of leases', () => {
     assert.match(notes(keyValue('x', 7n), undefined, false), /is restored without one/);
-    assert.match(notes(keyValue('x'), keyValue('y', 7n), false), /keeps its lease/);
+    assert.match(notes(keyValue('x'), keyValue('y', 7n), false), /loses its current lease/);
     assert.match(notes(keyValue('x', 7n), keyValue('y', 8n), false), /^The key keeps its lease/);
   });
 

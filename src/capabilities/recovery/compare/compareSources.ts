@@ -119,6 +119,7 @@ async function* findDifferences(sides: ReadSides, options: CompareSourcesOptions
     prefix,
     // Keys of different names, and those of a text file, can have equal revisions and different values.
     everyValue: mapping !== undefined || left.source.dump !== undefined || right.source.dump !== undefined,
+    comparesLeases: [left, right].every(({ source }) => source.dump?.hasLeases ?? true),
     leftRevision: left.source.revision,
     rightRevision: right.source.revision,
     signal,
@@ -190,7 +191,7 @@ async function markRestored(
     throwIfUnexpected(error, 'cancelled');
     return undefined;
   });
-  return differences.map(each => (restored?.has(each) ? { ...each, isRestored: true } : each));
+  return differences.map(each => (restored?.has(each) && !each.isLeaseOnly ? { ...each, isRestored: true } : each));
 }
 
 export interface ListedComparison extends DifferenceList, Pick<SourceDifferences, 'isLimited'> {

@@ -12,7 +12,7 @@ import { headlineWithPage, pageText } from '../../listed';
 import type { Comparison } from './comparison';
 import { type ComparisonButton, keysButtons, kindText } from './comparisonButtons';
 import { hasTwoPrefixes, type Side } from './comparisonRequest';
-import { type ListedDifference, maxListed } from './differenceList';
+import { findLeaseChange, type ListedDifference, maxListed } from './differenceList';
 import {
   addFilter,
   type Counts,
@@ -105,7 +105,6 @@ function verdictDetail({ comparison, selection: { filter }, routine }: Differenc
     restored > 0 && l10n.t('Not listed, because they were restored and only have new uids: {0}.', keysText(restored)),
     routine > 0 &&
       l10n.t('Not listed, because they change all the time, such as Events and Leases: {0}.', keysText(routine)),
-    l10n.t('Only values are compared, not the leases of the keys.'),
   ]
     .filter(Boolean)
     .join(' ');
@@ -226,6 +225,12 @@ function differenceText({ comparison, writes }: Differences, row: ListedDifferen
   if (row.isValueMissing) {
     return `${kind} · ${l10n.t('value not available')}`;
   }
-  const write = writes.get(row);
-  return write ? `${kind}: ${changeWords({ ...write, change: withoutCompanions(write.change) })}` : kind;
+  const write = row.isLeaseOnly ? undefined : writes.get(row);
+  const words = [write && changeWords({ ...write, change: withoutCompanions(write.change) }), leaseText(row)];
+  return words.some(Boolean) ? `${kind}: ${words.filter(Boolean).join(' · ')}` : kind;
+}
+
+function leaseText(row: ListedDifference): string | undefined {
+  const change = findLeaseChange(row);
+  return change && { added: l10n.t('lease added'), removed: l10n.t('lease removed') }[change];
 }

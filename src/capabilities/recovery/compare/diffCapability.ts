@@ -24,6 +24,7 @@ import type { ComparisonButton } from './comparisonButtons';
 import { comparisonReport } from './comparisonReport';
 import { type ComparedConnection, type ComparisonRequest, hasTwoPrefixes, type Side } from './comparisonRequest';
 import { describeRows } from './describeRows';
+import { findLeaseChange } from './differenceList';
 import { type Differences, DifferenceTally, namespaceName, type Selection } from './selectDifferences';
 
 const input = inputOf({
@@ -216,7 +217,12 @@ async function rejectMisspelled(comparison: Comparison, source: Source, { signal
 
 function differencesData({ comparison, counts, namespaces, routine, rows, writes }: Differences): object {
   const { left, right, isOtherCluster, request, namespace, restored } = comparison;
-  const items = rows.items.map(row => ({ action: row.kind, key: row.key, write: writes.get(row) }));
+  const items = rows.items.map(row => ({
+    action: row.kind,
+    key: row.key,
+    write: writes.get(row),
+    lease: findLeaseChange(row),
+  }));
   return {
     earlier: left.source,
     source: right.source,

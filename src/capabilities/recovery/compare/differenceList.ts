@@ -24,6 +24,14 @@ export interface ListedDifference extends KeyDifference {
   user?: AuditUser | undefined;
 }
 
+/** Returns what has happened to the lease of a key that both sides have; undefined if both have one, or neither. */
+export function findLeaseChange({ left, right }: KeyDifference): 'added' | 'removed' | undefined {
+  if (!left || !right || (left.lease === 0n) === (right.lease === 0n)) {
+    return undefined;
+  }
+  return right.lease === 0n ? 'removed' : 'added';
+}
+
 /** Maximum number of differences that are kept, about 40 MB. Further differences are only counted. */
 export const maxListed = 50_000;
 

@@ -47,6 +47,7 @@ import {
   classifyDifferences,
   isHeld,
   type KeyRestorePlan,
+  leaseToRestore,
   leftOutTexts,
   lostTexts,
   planWithout,
@@ -106,7 +107,7 @@ export async function bulkRestoration(
 ): Promise<KeysRestoration> {
   const { signal } = context;
   const { differences, notes, uids = [], overwriteLeased } = compared;
-  const formerLeases = differences.flatMap(({ kind, left }) => (kind === 'deleted' && left ? [left.lease] : []));
+  const formerLeases = differences.flatMap(({ left, right }) => leaseToRestore(left, right) ?? []);
   const all = classifyDifferences(
     differences,
     await existingLeases(cluster, source, formerLeases),
@@ -159,12 +160,15 @@ export async function bulkRestoration(
 async function listedText(
   cluster: ChangedCluster,
   source: Source,
-  { key, kind, leftRevision: revision }: ListedDifference,
+  { key, kind, isLeaseOnly, leftRevision: revision }: ListedDifference,
   { uids }: Planned['restoration'],
   context: RunContext,
 ): Promise<string> {
   if (kind !== 'changed') {
     return quoted(key);
+  }
+  if (isLeaseOnly) {
+    return l10n.t('{0} (only its lease)', quoted(key));
   }
   const { reader, codec } = sidesOf(cluster, source).from;
   const [current, former] = await Promise.all([
@@ -252,7 +256,8 @@ async function planLines(
 ): Promise<Lines> {
   const { deleted, changed } = plan;
   const deletedLater = deleted.filter(({ isAfterEnd }) => isAfterEnd).length;
-  const leased = changed.filter(({ right }) => right !== undefined && right.lease !== 0n).length;
+  const leased = changed.filter(({ left }) => left?.lease).length;
+  const permanent = changed.filter(({ left, right }) => !left?.lease && right?.lease).length;
   const takenOver = changed.filter(isHeld).map(({ key }) => key);
   const expiring = deleted.filter(({ left }) => left !== undefined && left.lease !== 0n).length;
   const remnants = wanted.filter(({ isRemnant }) => isRemnant);
@@ -272,7 +277,8 @@ async function planLines(
     deleted.length > 0 && l10n.t('Created again: {0}.', keysText(deleted.length)),
     expiring > 0 && l10n.t('Created again with their leases, and DELETED when these expire: {0}.', keysText(expiring)),
     changed.length > 0 && l10n.t('Overwritten with their former values: {0}.', keysText(changed.length)),
-    leased > 0 && l10n.t('Overwritten, but DELETED when their current leases expire: {0}.', keysText(leased)),
+    leased > 0 && l10n.t('DELETED when their leases expire: {0}.', keysText(leased)),
+    permanent > 0 && l10n.t('No longer expire: {0}.', keysText(permanent)),
     takenOver.length > 0 && takenOverText(takenOver),
     ...leftOutTexts(plan),
     isKubernetes &&
@@ -390,14 +396,14 @@ async function findRest(
   });
 }
 
-function formerKeyOf({ kind, key, left, leftRevision, right, rightRevision }: ListedDifference): FormerKey {
+function formerKeyOf({ key, left, leftRevision, right, rightRevision }: ListedDifference): FormerKey {
+  const lease = leaseToRestore(left, right);
   return {
     key,
     revision: leftRevision,
     expectedModRevision: BigInt(right?.modRevision ?? 0),
     shownAt: rightRevision,
-    // A key that exists keeps its current lease.
-    ...(kind === 'deleted' && { lease: left?.lease ?? 0n }),
+    ...(lease !== undefined && { lease }),
   };
 }
 

@@ -45,7 +45,7 @@ export interface KeyRestorePlan {
 
 /**
  * Decides what happens to the keys.
- * @param leases Those that deleted keys can have again, see `existingLeases`.
+ * @param leases Those that keys can have again, see `existingLeases`.
  */
 export function classifyDifferences(
   differences: readonly ListedDifference[],
@@ -74,14 +74,15 @@ export function classifyDifferences(
 }
 
 function classifyDifference(
-  { kind, key, left, isValueMissing }: ListedDifference,
+  { kind, key, left, right, isValueMissing }: ListedDifference,
   leases: ReadonlySet<bigint>,
   etcdPrefixes: EtcdPrefixes,
 ): keyof KeyRestorePlan {
   if (kind === 'created') {
     return kind;
   }
-  const hasExpired = kind === 'deleted' && left !== undefined && left.lease !== 0n && !leases.has(left.lease);
+  const lease = leaseToRestore(left, right);
+  const hasExpired = lease !== undefined && lease !== 0n && !leases.has(lease);
   if (isInternal(key, etcdPrefixes)) {
     return 'internal';
   }
@@ -109,6 +110,17 @@ export function planWithout(
     ownerless: among(excluded.ownerless),
     compacted: among(excluded.compacted),
   };
+}
+
+/**
+ * Returns the lease that a restored key is to get: its former one, which is 0n for none. Returns undefined if it has
+ * had a lease and has one again. It keeps that one, which a running process can be renewing.
+ */
+export function leaseToRestore(
+  former: Pick<KeyValue, 'lease'> | undefined,
+  current: Pick<KeyValue, 'lease'> | undefined,
+): bigint | undefined {
+  return former?.lease && current?.lease ? undefined : former?.lease;
 }
 
 export function isHeld({ left, right }: ListedDifference): boolean {

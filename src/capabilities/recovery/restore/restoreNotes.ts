@@ -18,7 +18,7 @@ export interface Restoration {
   readonly decoded: DecodedValue;
   /** The current state of the key in the target cluster; absent if the key does not exist. */
   readonly current: KeyValue | undefined;
-  /** True if the key does not exist, and its former lease still does. */
+  /** True if the key gets its former lease back. */
   readonly keepsLease?: boolean;
   /** True if the key was deleted after the end of the log or snapshot that has the value. */
   readonly isAfterEnd?: boolean;
@@ -71,12 +71,13 @@ export function restoreNotes(restoration: Restoration): readonly string[] {
 }
 
 function leaseNote({ from, current, keepsLease }: Restoration): string | undefined {
-  if (keepsLease || (current && current.lease !== 0n)) {
+  if (from.lease === 0n) {
+    return current?.lease ? l10n.t('The key loses its current lease, and no longer expires.') : undefined;
+  }
+  if (keepsLease || current?.lease) {
     return l10n.t('The key keeps its lease and is deleted when it expires.');
   }
-  return from.lease === 0n
-    ? undefined
-    : l10n.t('The key had a lease. It is restored without one, so it does not expire.');
+  return l10n.t('The key had a lease. It is restored without one, so it does not expire.');
 }
 
 function encryptionNote({ encryption }: Restoration): string | undefined {

@@ -27,6 +27,7 @@ import { type GateOptions, gateChange, withWarnings } from '../../keys/writeGate
 import type { Source } from '../../source';
 import type { ListedDifference } from '../compare/differenceList';
 import type { RestorationOutcome } from './bulkRestoration';
+import { leaseToRestore } from './classifyDifferences';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { doubtLines, type Restoration, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
@@ -96,7 +97,14 @@ export async function singleRestoration(
   });
   const generations = new Generations({ reader: store, codec: from.codec });
   const value = current ? await generations.continue({ key, value: adapted }, current.value) : adapted;
-  if (current && equalBytes(current.value, value)) {
+  const wanted = leaseToRestore(former, current);
+  const [lease] = wanted ? await existingLeases(cluster, source, [wanted]) : [wanted];
+  if (current && equalBytes(current.value, value) && (lease ?? current.lease) === current.lease) {
+    if (wanted) {
+      return refusedChange(
+        l10n.t('Nothing was written: {0} already has this value, and cannot get its former lease back.', quoted(key)),
+      );
+    }
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }
   const isHeld = isLockHeldByOther(current, former.lease);
@@ -104,8 +112,6 @@ export async function singleRestoration(
     const plan = () => singleRestoration(cluster, source, state, current, { ...options, overwriteLeased: true });
     return { ...refusedChange(heldText([key])), override: takeOver(plan) };
   }
-  // A key that exists keeps its current lease.
-  const [lease] = current ? [] : await existingLeases(cluster, source, [former.lease]);
   const isOther = await isFromOtherCluster(cluster, source);
   const corruption = await corruptionLines(source);
   const opened = await atRest.open({ connectionId: source.configuration.id, key }, former.value);
@@ -115,7 +121,7 @@ export async function singleRestoration(
     decoded: decodeValue(key, opened.plaintext),
     current,
     uids: plan.uids,
-    keepsLease: lease !== undefined,
+    keepsLease: Boolean(lease),
     fate: predictFate(plan),
     isAfterEnd: difference.isAfterEnd === true,
     isKubernetes: registryOfKey(key, store.etcdPrefixes) !== undefined,

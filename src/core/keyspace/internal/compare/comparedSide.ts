@@ -105,6 +105,17 @@ export class KeySequence {
 /** The maximum number of keys whose values are requested in one transaction, which allows 128 operations. */
 const maxKeysTogether = 128;
 
+/** What differs between two states of a key: its value, or only whether it has a lease. */
+export type StateDifference = 'none' | 'value' | 'lease';
+
+/** The IDs of leases are not compared, because each cluster and each run of a client has its own. */
+export function compareStates(left: KeyValue, right: KeyValue, comparesLeases: boolean): StateDifference {
+  if (!equalBytes(left.value, right.value)) {
+    return 'value';
+  }
+  return comparesLeases && (left.lease === 0n) !== (right.lease === 0n) ? 'lease' : 'none';
+}
+
 /** Compares the values of single keys on both sides. Reads about 2 MiB at a time and keeps no values. */
 export class ValueComparison {
   private readonly size = new PageSize(maxKeysTogether);
@@ -112,16 +123,20 @@ export class ValueComparison {
   constructor(
     private readonly left: ComparedSide,
     private readonly right: ComparedSide,
+    private readonly comparesLeases: boolean,
   ) {}
 
   /**
-   * Returns for each key, in the given order, whether its values differ; undefined if no file has one of them. All keys
+   * Returns for each key, in the given order, what differs; undefined if no file has one of its values. All keys
    * must exist on both sides.
    * @throws EtcdscopeError whatever the readers throw; `call.failed` if a key is missing at a revision that had it
    * before.
    */
-  async differing(keys: readonly Uint8Array[], { signal }: CallOptions): Promise<readonly (boolean | undefined)[]> {
-    const differ: (boolean | undefined)[] = [];
+  async differing(
+    keys: readonly Uint8Array[],
+    { signal }: CallOptions,
+  ): Promise<readonly (StateDifference | undefined)[]> {
+    const differ: (StateDifference | undefined)[] = [];
     while (differ.length < keys.length) {
       throwIfAborted(signal);
       const batch = keys.slice(differ.length, differ.length + this.size.limit);
@@ -133,7 +148,7 @@ export class ValueComparison {
         for (const [index, one] of left.entries()) {
           const other = right[index] as KeyValue;
           const isKnown = !one.isValueMissing && !other.isValueMissing;
-          differ.push(isKnown ? !equalBytes(one.value, other.value) : undefined);
+          differ.push(isKnown ? compareStates(one, other, this.comparesLeases) : undefined);
         }
         this.size.learn(batch.length, Math.max(bytesOf(left), bytesOf(right)));
       } catch (error) {
