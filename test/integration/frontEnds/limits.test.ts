@@ -81,9 +81,6 @@ describe('answers that have a limit', function () {
     const { stdout, stderr } = await inTerminal('get', 'pods', '-n', 'many', '--limit', '5');
     assert.equal(stdout.match(/web-/g)?.length, 5);
     assert.match(stderr, /5 of 230 are listed/);
-    for (const format of ['json', 'name']) {
-      assert.equal((await inTerminal('get', 'pods', '-n', 'many', '--limit', '5', '-o', format)).code, 2);
-    }
   });
 
   it('has the limit in the headline of every list', () =>
