@@ -25,6 +25,8 @@ export interface Hazard {
     | 'takenAddress'
     | 'uncheckedAddress'
     | 'missingParent'
+    | 'reclaimedVolume'
+    | 'abandonedObjects'
     | 'lastFinalizer';
   /** True if these keys are written only if the user insists. */
   readonly isBlocking: boolean;

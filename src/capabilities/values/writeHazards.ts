@@ -20,6 +20,7 @@ import { namesOf, quoted } from '#report/keyInput';
 import { lacksVersion, readDefinition } from './clusterObjects';
 import { EncryptionHazards } from './encryptionHazards';
 import { type Hazard, type HazardTarget, unlessDenied } from './hazard';
+import { LossHazards } from './lossHazards';
 import type { OpenedWrite } from './openedWrite';
 import { breaksList, isKubernetesObject } from './shared/documentFormat';
 import type { Remark } from './shared/remark';
@@ -58,9 +59,11 @@ export class WriteHazards {
   private readonly unfinished: Uint8Array[] = [];
   private readonly encryption: EncryptionHazards | undefined;
   private readonly builtInVersions: VersionHazards;
+  private readonly losses: LossHazards;
 
   constructor(private readonly target: HazardTarget) {
     this.encryption = target.origin === 'draft' ? undefined : new EncryptionHazards(target);
+    this.losses = new LossHazards(target);
     this.builtInVersions = new VersionHazards(
       target.reader,
       async (key, value) => (await target.open(key, value)).plaintext,
@@ -74,6 +77,7 @@ export class WriteHazards {
   async find(options: CallOptions): Promise<readonly Remark[]> {
     const found = await Promise.all([
       this.encryption?.find(options) ?? [],
+      this.losses.find(options),
       this.checkVersions(),
       this.builtInVersions.find(options),
       this.checkDecoding(options),
@@ -129,6 +133,7 @@ export class WriteHazards {
     }
     const object = objectAt(decoded.object);
     const former = objectAt(before?.decoded.object);
+    this.losses.add(key, place, object, former);
     if (decoded.kind === 'Service' && decoded.apiVersion === 'v1') {
       this.addService({ key, place, exists: !isNew, facts: addressesOfService(object) }, addressesOfService(former));
     }

@@ -25,6 +25,20 @@ export function hasLostNamespaceFinalizer(before: JsonValue | undefined, after: 
 }
 
 /**
+ * Returns true if a namespace or a CustomResourceDefinition loses the finalizer that deletes its objects. A namespace has
+ * it from its creation on, and a definition gets it when it is deleted (k8s.io/apiextensions-apiserver,
+ * pkg/registry/customresourcedefinition/etcd.go).
+ */
+export function hasLostCleanupFinalizer(before: JsonValue | undefined, after: JsonValue | undefined): boolean {
+  const hasLost = (part: 'metadata' | 'spec', name: string) =>
+    listAt(before, part, 'finalizers').includes(name) && !listAt(after, part, 'finalizers').includes(name);
+  if (isNamespace(after)) {
+    return hasLost('spec', 'kubernetes');
+  }
+  return isWaiting(after) && hasLost('metadata', 'customresourcecleanup.apiextensions.k8s.io');
+}
+
+/**
  * Returns true if the deletion of an object waits only for its finalizers. A Pod also waits for its containers to stop.
  */
 function isWaiting(object: JsonValue | undefined): boolean {

@@ -10,15 +10,13 @@ import { placeOfStoredKey } from '../kubernetes/registryObjects';
 import type { AddressConflict } from './addressConflicts';
 import { addressesOf, findAddressConflicts } from './addressConflicts';
 import type { ClaimedVolumes } from './internal/restoration/claimedVolumes';
-import { claimFacts, findReclaimed, findVolumes, volumeFacts } from './internal/restoration/claimedVolumes';
+import { claimFacts, findVolumes, volumeFacts } from './internal/restoration/claimedVolumes';
 import { replaceUids } from './internal/restoration/replaceUids';
 import type { ObjectSource } from './objectLinks';
 import { currentFacts, formerFacts, whatItDependsOn } from './objectLinks';
 import type { RestorationPlan } from './restoration';
 
 export interface Obstacles extends ClaimedVolumes {
-  /** Volumes that no claim uses: Kubernetes deletes them, with their data, as soon as they return. */
-  readonly reclaimed: readonly Uint8Array[];
   /**
    * Objects that could not be decrypted, among custom resources that return with new uids. Kubernetes deletes those
    * that such a resource owns, and its operator creates new ones: with new passwords.
@@ -100,7 +98,6 @@ export async function findRestoreObstacles(
     ...claimed,
     required: required.filter(key => existing && !existing.has(keyText(key))),
     ...(await findAddressConflicts(target, addressed, returning, options)),
-    reclaimed: await findReclaimed(target, claims, volumes, claimed.bindings, options),
     ownersUnknown: ownersUnknown.map(({ key }) => key),
     jobs: jobs.filter(({ facts }) => facts).map(({ key }) => key),
     cronJobs: cronJobs.filter(({ facts }) => facts).map(({ key }) => key),

@@ -19,6 +19,8 @@ const remove = 'Delete Key…';
 describe('saving an object without the finalizer that its deletion waits for', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
+  /** The questions before a save, each of which is answered with Save Anyway. */
+  let objections: string[] = [];
 
   before(async () => {
     cluster = await startTestCluster();
@@ -59,11 +61,16 @@ describe('saving an object without the finalizer that its deletion waits for', f
     { isDone, beforeAnswer }: { isDone?: () => Promise<boolean>; beforeAnswer?: () => Promise<unknown> } = {},
   ): Promise<readonly string[]> => {
     const shown: string[] = [];
+    objections = [];
     const answer = async (message: string, ...rest: readonly (vscode.MessageOptions | string)[]) => {
       if (message.startsWith('Write directly to etcd')) {
         return 'Save and Allow in This Window';
       }
       const buttons = rest.filter(each => typeof each === 'string');
+      if (buttons.includes('Save Anyway')) {
+        objections.push(`${message} ${(rest[0] as vscode.MessageOptions).detail}`);
+        return 'Save Anyway';
+      }
       const chosen = answers[shown.length];
       shown.push([message, ...buttons].join(' | '));
       assert.ok(chosen === undefined || buttons.includes(chosen), `${chosen} is not among ${buttons.join(', ')}`);
@@ -121,6 +128,7 @@ describe('saving an object without the finalizer that its deletion waits for', f
     await put('/registry/secrets/abandoned/b', 'Secret', {});
     const hasFinalizer = async () => /"finalizers":\["kubernetes"\]/.test(valueText(await cluster.get(key)) ?? '');
     const [warning] = await saveWithoutFinalizers(this, key, ['Undo', undefined], { isDone: hasFinalizer });
+    assert.match(objections.join(), /can cause problems in Kubernetes.*would stay in etcd/s);
     assert.equal(
       warning,
       `Kubernetes no longer deletes the objects in '${key}', because its finalizer is gone. Left in it: 2 keys (configmaps, secrets). Put the finalizer back before you delete the namespace again: otherwise, its objects stay in etcd. | Undo | ${copy}`,
@@ -138,6 +146,7 @@ describe('saving an object without the finalizer that its deletion waits for', f
     await put('/registry/example.com/orders/shop/first', 'Order', { apiVersion: 'example.com/v1' });
     const hasFinalizer = async () => /customresourcecleanup/.test(valueText(await cluster.get(key)) ?? '');
     const [warning] = await saveWithoutFinalizers(this, key, ['Undo', undefined], { isDone: hasFinalizer });
+    assert.match(objections.join(), /can cause problems in Kubernetes.*would stay in etcd/s);
     assert.equal(
       warning,
       `Kubernetes no longer deletes the custom resources of '${key}', because its finalizer is gone. Left in etcd: 1 key. Without the definition, they have no API: no request shows them. Put the finalizer back before you delete the definition again. | Undo`,
@@ -149,6 +158,7 @@ describe('saving an object without the finalizer that its deletion waits for', f
     const command = 'kubectl delete namespaces emptied';
     const isDone = async () => (await vscode.env.clipboard.readText()) === command;
     const [notice] = await saveWithoutFinalizers(this, key, [copy], { isDone });
+    assert.deepEqual(objections, []);
     assert.match(notice ?? '', /No objects of this namespace are left in this etcd\. \| Copy kubectl Command$/);
   });
 });

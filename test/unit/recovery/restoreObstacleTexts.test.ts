@@ -15,7 +15,6 @@ const [web, api, claim, other, job] = [
 const none: Obstacles = {
   claims: [],
   bindings: new Map(),
-  reclaimed: [],
   required: [],
   conflicts: [],
   jobs: [],

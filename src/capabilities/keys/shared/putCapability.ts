@@ -42,7 +42,7 @@ import { brokenSentence } from '../../values/brokenSentence';
 import { editProblemSentence } from '../../values/editProblemSentence';
 import { chooseEditMode, isObjectKey } from '../../values/shared/documentFormat';
 import { type DocumentText, encodeDocument } from '../../values/shared/encodeDocument';
-import { isObjection, remarkLines } from '../../values/shared/remark';
+import { hasOnlyHazards, remarkLines } from '../../values/shared/remark';
 import { outdatedTextSentences } from '../../values/shared/resourceVersion';
 import { objectionLines, type WriteReview } from '../../values/shared/reviewWrites';
 import { singleOutcome } from '../applyPlan';
@@ -294,7 +294,7 @@ function refuseOnObjection(
     return refusedChange(l10n.t('Nothing was written.'), ...objectionLines(review));
   }
   if (objection && !skipValidation && !interactive && !(isExact && objection === 'unusual')) {
-    const isOnlyHazards = review.remarks.filter(isObjection).every(({ isHazard }) => isHazard);
+    const isOnlyHazards = hasOnlyHazards(review.remarks);
     const sentence = {
       refused: l10n.t('Nothing was written: the API server would refuse {0}.', quoted(key)),
       omitted: l10n.t('Nothing was written: {0} would be incomplete without the API server.', quoted(key)),

@@ -12,16 +12,13 @@ import { nameCommand } from '#report/nameCommand';
 export interface RestoreObstacleTexts {
   /** For the question before a restoration, the most serious first. */
   readonly lines: readonly string[];
-  /**
-   * Keys that the user can leave out: others use their addresses, or Kubernetes would delete them again with their
-   * data.
-   */
+  /** Keys that the user can leave out, because others use their addresses. */
   readonly conflicting: readonly Uint8Array[];
 }
 
 /** Describes what will not be as it was. */
 export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPrefixes): RestoreObstacleTexts {
-  const { required, reclaimed, ownersUnknown, conflicts, jobs, cronJobs, unknown, isComplete } = obstacles;
+  const { required, ownersUnknown, conflicts, jobs, cronJobs, unknown, isComplete } = obstacles;
   const hosts = conflicts.filter(({ address }) => address.kind === 'host');
   const addresses = conflicts.filter(({ address }) => address.kind !== 'host');
   const lines = [
@@ -30,11 +27,6 @@ export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPre
       l10n.t(
         '⚠ ALSO NEEDED, but missing in the cluster: {0}. Restoring a namespace or a definition also restores its objects.',
         namesOf(required),
-      ),
-    reclaimed.length > 0 &&
-      l10n.t(
-        '⚠ Kubernetes will DELETE these volumes again with their data, because no claim uses them: {0}.',
-        namesOf(reclaimed),
       ),
     ownersUnknown.length > 0 &&
       l10n.t(
@@ -62,7 +54,7 @@ export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPre
     unknown.length > 0 &&
       l10n.t('Not checked for conflicts, because etcdscope cannot read a value: {0}.', namesOf(unknown)),
   ];
-  return { lines: lines.filter(line => line !== false), conflicting: [...keysOf(conflicts), ...reclaimed] };
+  return { lines: lines.filter(line => line !== false), conflicting: keysOf(conflicts) };
 }
 
 function volumeLines({ claims }: Obstacles): readonly (string | false)[] {

@@ -36,6 +36,11 @@ export function isObjection({ level }: Pick<Remark, 'level'>): boolean {
   return level !== 'warning' && level !== 'unchecked';
 }
 
+/** Returns true if only the rest of the cluster speaks against a value, so that the API server might accept it. */
+export function hasOnlyHazards(remarks: readonly Remark[]): boolean {
+  return remarks.filter(isObjection).every(({ isHazard }) => isHazard);
+}
+
 /** The maximum number of remarks in a question. The Problems view has all. */
 const maxRemarks = 6;
 

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { connectionLine } from '#capabilities/keys/shared/changeLines';
+import { hasOnlyHazards } from '#capabilities/values/shared/remark';
 import { objectionLines, type WriteReview } from '#capabilities/values/shared/reviewWrites';
 import { EtcdscopeError } from '#core/base/errors';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
@@ -26,7 +27,9 @@ export async function confirmObjection(
   }
   const message = {
     undecodable: l10n.t("'{0}' would not be a Kubernetes object. Save it?", name),
-    refused: l10n.t("The API server would refuse '{0}'. Write it directly to etcd?", name),
+    refused: hasOnlyHazards(review.remarks)
+      ? l10n.t("'{0}' can cause problems in Kubernetes. Write it directly to etcd?", name)
+      : l10n.t("The API server would refuse '{0}'. Write it directly to etcd?", name),
     omitted: l10n.t("'{0}' would be incomplete without the API server. Write it directly to etcd?", name),
     unusual: l10n.t("Programs that read '{0}' can fail on this value. Save it?", name),
   }[review.objection];

@@ -87,7 +87,6 @@ const textOf = ({ key, address, holder }: AddressConflict) => [
 const nothing = {
   claims: [],
   bindings: new Map(),
-  reclaimed: [],
   required: [],
   conflicts: [],
   jobs: [],
@@ -178,19 +177,6 @@ describe('obstacles to the return of Kubernetes objects', () => {
     it('are none if it never had a volume', async () => {
       assert.deepEqual(await obstaclesOf(['/registry/persistentvolumeclaims/ci/scratch']), nothing);
     });
-  });
-
-  it('are volumes that Kubernetes would delete with their data, because their claims are gone', async () => {
-    const former = { [volume]: edited(volume, withSpec({ persistentVolumeReclaimPolicy: 'Delete' })) };
-    const { reclaimed } = await obstaclesOf([volume], { [claim]: undefined }, former);
-    assert.deepEqual(reclaimed.map(keyText), [volume]);
-    assert.deepEqual(await obstaclesOf([volume], {}, former), nothing);
-    assert.deepEqual(await obstaclesOf([volume], { [claim]: undefined }), nothing);
-    const elsewhere = edited(claim, withSpec({ volumeName: 'pv-new' }));
-    for (const returning of [[volume], [claim, volume]]) {
-      const replaced = await obstaclesOf(returning, { [claim]: elsewhere }, former);
-      assert.deepEqual(replaced.reclaimed.map(keyText), [volume]);
-    }
   });
 
   it('are addresses of Services that others have now, but not those of Services without a cluster IP', async () => {

@@ -187,41 +187,12 @@ function judgeAvailableVolume({ claim, deletesData, isReleased }: VolumeFacts, r
   return claim ? 'kept' : 'free';
 }
 
-/**
- * Returns the volumes that Kubernetes deletes with their data as soon as they return, because no claim uses them.
- * @param bindings Those of the claims that return.
- * @throws {EtcdscopeError} whatever the reader throws.
- */
-export async function findReclaimed(
-  target: ObjectSource,
-  claims: readonly ReturningObject<ClaimFacts>[],
-  volumes: readonly ReturningObject<VolumeFacts>[],
-  bindings: ReadonlyMap<string, Binding>,
-  options: CallOptions,
-): Promise<readonly Uint8Array[]> {
-  const doomed = volumes.flatMap(({ key, exists, place, facts: { claim, deletesData } }) => {
-    const claimKey = claim?.uid && keyOf(place, { ...claim, kind: 'PersistentVolumeClaim' });
-    return claimKey && deletesData && !exists ? [{ key, claimKey, uid: claim.uid, name: place.described.name }] : [];
-  });
-  const claimKeys = doomed.map(({ claimKey }) => claimKey);
-  const users = new Map(await currentFacts(target, claimKeys, claimFacts, options));
-  for (const { key, facts } of claims) {
-    const binding = bindings.get(keyText(key)) as ClaimBinding | undefined;
-    users.set(keyText(key), binding ? { uid: binding.uid ?? facts.uid, volume: binding.volumeName } : facts);
-  }
-  const isUsed = ({ claimKey, uid, name }: (typeof doomed)[number]) => {
-    const user = users.get(keyText(claimKey));
-    return user?.uid === uid && (user?.volume ?? name) === name;
-  };
-  return doomed.filter(volume => !isUsed(volume)).map(({ key }) => key);
-}
-
 function volumeKeyOf({ place, facts: { volume } }: ReturningObject<ClaimFacts>): Uint8Array | undefined {
   return volume === undefined ? undefined : keyOf(place, { kind: 'PersistentVolume', name: volume });
 }
 
 /** Returns the key of an object of the core group; undefined if its name cannot be part of a key. */
-function keyOf({ prefix }: StoredPlace, name: ObjectName): Uint8Array | undefined {
+export function keyOf({ prefix }: StoredPlace, name: ObjectName): Uint8Array | undefined {
   const [path] = placesOfKind({ ...name, group: '' }).paths;
   return path === undefined ? undefined : bytesFromText(`${prefix}/${path}`);
 }
