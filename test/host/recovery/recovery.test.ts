@@ -190,8 +190,11 @@ describe('bringing back what was deleted', function () {
     const { store, etcd } = cluster;
     const [namespace, inside] = ['/registry/namespaces/whole', '/registry/configmaps/whole/a'].map(bytes);
     assert.ok(namespace && inside);
-    await store.put(inside, bytes('{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}'));
-    await store.put(namespace, bytes('{"apiVersion":"v1","kind":"Namespace","metadata":{}}'));
+    await store.put(
+      inside,
+      bytes('{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","namespace":"whole"}}'),
+    );
+    await store.put(namespace, bytes('{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"whole"}}'));
     await store.deletePrefix(bytes('/registry/'));
     const target = { connectionId: 'writable', prefix: bytes('/registry/') };
     await showDeleted(target);

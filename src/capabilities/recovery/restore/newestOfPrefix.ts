@@ -38,12 +38,13 @@ export async function newestOfPrefix(
   const undone = deletions
     .filter(each => !isMissing(each) && !each.lease && !isShortLived(each.key, etcdPrefixes))
     .map(
-      ({ key, revision }): FoundDeletion => ({
+      ({ key, revision, isValueMissing = false }): FoundDeletion => ({
         kind: 'deleted',
         key,
         leftRevision: revision - 1n,
         rightRevision: 0n,
         isTransient: false,
+        isValueMissing,
       }),
     );
   const linked: readonly LinkedDeletion[] = await readLinks(source.wholeReader, [...missing, ...undone], { signal });
