@@ -169,7 +169,7 @@ describe('scheduled backups of a real etcd @oldEtcd', function () {
     await assert.rejects(runScript(undefined, tools), /etcdutl is missing/);
     assert.deepEqual(await listed(), earlier);
     await writeFile(join(tools, 'etcdctl'), start(version));
-    assert.match(await runScript(undefined, tools), /^Saved /);
+    assert.match(await runScript(undefined, tools), /^Saved /m);
   });
 
   it('never delete the new one, even if the clock was set back', async () => {
@@ -223,7 +223,7 @@ describe('scheduled backups of a real etcd @oldEtcd', function () {
       await assert.rejects(runScript(connection), /etcd-backup\.env/);
       assert.deepEqual(await listed(), earlier);
       await writeFile(join(folder, 'etcd-backup.env'), `ETCDCTL_PASSWORD=${shellWord(rootPassword)}\n`);
-      assert.match(await runScript(connection), /^Saved /);
+      assert.match(await runScript(connection), /^Saved /m);
     } finally {
       await protectedEtcd.stop();
     }
@@ -237,7 +237,7 @@ describe('scheduled backups of a real etcd @oldEtcd', function () {
       // Nothing listens on the first endpoint.
       const endpoints = ['https://127.0.0.1:1', ...cluster.endpoints.slice(2)];
       const connection = { name: 'test', endpoints, tls: await writeCertificates(cluster.certificates) };
-      assert.match(await runScript(connection), /^Saved /);
+      assert.match(await runScript(connection), /^Saved /m);
       const saved = await listed();
 
       await Promise.all([first.kill(), second.kill()]);
