@@ -37,7 +37,7 @@ interface CommonSource {
 }
 
 interface DumpOrigin {
-  /** The longest directory that has all of its keys. A file does not say which prefix was dumped. */
+  /** The prefix that was exported, or else the longest directory that has all of its keys. */
   readonly directory: Uint8Array;
   /** False for a flat map, which does not say whether a key has a lease. */
   readonly hasLeases: boolean;

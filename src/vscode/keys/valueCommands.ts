@@ -17,6 +17,7 @@ import { outdatedTextSentences, withResourceVersionLine } from '#capabilities/va
 import { equalBytes, textFromBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
 import { keyText } from '#core/keyspace/keyText';
+import { tooLargeSentence } from '#report/tooLargeSentence';
 import { shortened } from '#report/messageText';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../shared/dialogs/dialogs';
@@ -133,7 +134,7 @@ async function chooseValueFile(): Promise<ValueFile | undefined> {
   const { size } = await vscode.workspace.fs.stat(uri);
   if (size > maxValueFileBytes) {
     // An error would be explained as one of the connection, which has nothing to do with it.
-    void showInformationMessage(l10n.t('{0} is too large.', shortened(uri.fsPath)));
+    void showInformationMessage(tooLargeSentence(shortened(uri.fsPath), maxValueFileBytes, 'value'));
     return undefined;
   }
   return { path: uri.fsPath, bytes: await vscode.workspace.fs.readFile(uri) };

@@ -89,6 +89,6 @@ describe('commands that refuse to write', function () {
     assert.match(messages.join(), /changed in the meantime/);
     assert.equal(valueText(await cluster.get('/d/a')), 'newer');
     await truncate(file, maxValueFileBytes + 1);
-    await assertRefused(/value'? is too large\.$/, commands.loadValue, key('/d/a'));
+    await assertRefused(/value'? is too large: the limit is [\d.]+ MiB\./, commands.loadValue, key('/d/a'));
   });
 });

@@ -114,8 +114,8 @@ export function describeMissingLines(path: string, reason: unknown, found: unkno
       return l10n.t(
         '{0} has only {1} of the {2} keys that were exported.',
         path,
-        numberText(Number(found)),
-        numberText(Number(exported)),
+        numberText(Number(found ?? 0)),
+        numberText(Number(exported ?? 0)),
       );
   }
 }
