@@ -17,8 +17,8 @@ import { outdatedTextSentences, withResourceVersionLine } from '#capabilities/va
 import { equalBytes, textFromBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
 import { keyText } from '#core/keyspace/keyText';
-import { tooLargeSentence } from '#report/tooLargeSentence';
 import { shortened } from '#report/messageText';
+import { tooLargeSentence } from '#report/tooLargeSentence';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';

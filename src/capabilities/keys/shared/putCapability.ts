@@ -4,7 +4,7 @@ import { presentItems } from '#core/base/collections';
 import { EtcdscopeError, throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import { parseHexLeaseId } from '#core/base/leaseId';
-import { readRegularFile } from '#core/base/regularFile';
+import { readRegularFile, withFilePurpose } from '#core/base/regularFile';
 import { stdinPath } from '#core/base/remotePath';
 import { type ShapeType, text } from '#core/base/shape';
 import { keyText } from '#core/keyspace/keyText';
@@ -161,7 +161,7 @@ async function readContent(
   }
   return file === undefined || file === stdinPath
     ? readPipe?.(maxValueFileBytes)
-    : readRegularFile(file, maxValueFileBytes);
+    : withFilePurpose('value', readRegularFile(file, maxValueFileBytes));
 }
 
 interface WriteOptions extends Pick<ShapeType<typeof input>, 'exact' | 'skipValidation'> {
