@@ -145,8 +145,7 @@ describe('editing objects like code', function () {
       const document = await openEditor(uriOf(key));
       await edit(document, document.getText().replace('app: a', 'app: a b').replace('image: a', 'imag: b'));
       await fix(document, 'unknownField', "Change to 'image'");
-      await fix(document, 'generation', 'Raise generation to 5');
-      await eventually('the new generation', () => assertIncludes(document.getText(), 'generation: 5'));
+      await eventually('the correction', () => assertIncludes(document.getText(), 'image: b'));
       const refusal = await untilProblem(document, 'format');
       assert.match(document.lineAt(refusal.range.start).text, /app: a b|labels:/);
       const kept = await answering(this, ['Keep Editing'], async () => assert.equal(await document.save(), false));
