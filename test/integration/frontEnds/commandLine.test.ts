@@ -61,9 +61,9 @@ describe('the command line', function () {
     const expected = items.find(({ metadata }) => metadata.name === 'web') ?? assert.fail();
     const { managedFields: _, resourceVersion: _version, ...metadata } = expected.metadata;
     const { code, stdout } = await run(['get', web]);
-    assert.deepEqual([code, parse(stdout)], [0, { ...expected, metadata }]);
     const { revision: resourceVersion } = JSON.parse((await run(['get', web, '-o', 'record'])).stdout);
     const object = { ...expected, metadata: { ...metadata, resourceVersion } };
+    assert.deepEqual([code, parse(stdout)], [0, object]);
     for (const [format, read] of [
       ['json', JSON.parse],
       ['yaml', (text: string) => parse(text)],
