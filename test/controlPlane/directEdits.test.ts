@@ -111,7 +111,10 @@ describe('an edit that bypasses a real API server', function () {
       });
       await eventually(plural, () => plane.api.list(`/apis/example.com/v1/${plural}`).then(Boolean, () => false));
     }
-    await eventually("the account", async () => (await read('/api/v1/namespaces/default/serviceaccounts/default')) !== undefined);
+    await eventually(
+      'the account',
+      async () => (await read('/api/v1/namespaces/default/serviceaccounts/default')) !== undefined,
+    );
     await plane.freeze();
   });
   after(async () => {

@@ -161,7 +161,11 @@ export const badObjects: Readonly<Record<string, OfferedValue>> = {
     followsLastSecret: true,
     reason: /plaintext/,
   },
-  'a retired encryption key': { key: ofSecret, value: encrypted('retired', 'r'), reason: /retired|crypt|apiVersion and kind/ },
+  'a retired encryption key': {
+    key: ofSecret,
+    value: encrypted('retired', 'r'),
+    reason: /retired|crypt|apiVersion and kind/,
+  },
   "a different cluster's key with the same name": {
     key: ofSecret,
     value: encrypted('key1', 'f'),

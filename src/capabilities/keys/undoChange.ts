@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { unlockValues } from '#core/etcd/valueLock';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
@@ -21,6 +22,7 @@ import { isObjection, linesWithKeys, type Remark } from '../values/shared/remark
 import type { CheckedWrite } from '../values/shared/reviewWrites';
 import { recoveryNote } from './recoveryNote';
 import { connectionLine } from './shared/changeLines';
+import { containerRefusal } from './shared/containerRefusal';
 import { emptiedText, withoutOwnerText } from './shared/omittedObjects';
 import { writesOfUndo } from './shared/plannedWrites';
 import type { UndoableWrite } from './shared/undoableWrite';
@@ -64,12 +66,18 @@ export function undoChange(target: UndoTarget, write: UndoableWrite): UndoChange
       const cluster = await target.connect();
       const reviewed = { ...cluster, atRest: target.atRest };
       const review = await reviewOn(reviewed, writesOfUndo(cluster.reader, write), { origin: 'former', signal });
-      if (review.remarks.length > 0) {
-        await target.confirmRemarks(linesWithKeys(review.remarks));
+      // Undoing the creation of a namespace or a definition deletes it.
+      const created = (write.applied ?? []).filter(({ change }) => !change.before).map(({ change }) => change.key);
+      const orphaning = await containerRefusal(cluster, { keys: created });
+      const remarks = presentItems([...linesWithKeys(review.remarks), orphaning?.question]);
+      if (remarks.length > 0) {
+        await target.confirmRemarks(remarks);
       }
       const isMergeAccepted = async (merged: CheckedWrite) => {
-        const { remarks } = await reviewOn(reviewed, [merged], { origin: 'former', signal });
-        return remarks.filter(isObjection).every(remark => review.remarks.some(each => isSameRemark(each, remark)));
+        const found = await reviewOn(reviewed, [merged], { origin: 'former', signal });
+        return found.remarks
+          .filter(isObjection)
+          .every(remark => review.remarks.some(each => isSameRemark(each, remark)));
       };
       // The writer compares the connection with the settings that the question has named.
       const store = unlockValues(await writer({ ...cluster, configuration }));

@@ -4,11 +4,14 @@ import { dirname, join } from 'node:path';
 import type { ClusterChange } from '#capabilities/clusterChange';
 import { type ChangedCluster, writableCluster } from '#capabilities/keys/shared/changedCluster';
 import { keyMove } from '#capabilities/keys/shared/keyMoves';
+import { singleWrite } from '#capabilities/keys/shared/undoableWrite';
+import { undoChange } from '#capabilities/keys/undoChange';
 import { clusterSource } from '#capabilities/source';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { recordFields } from '#core/keyspace/keyRecord';
+import { FormerStates } from '#core/writes/formerStates';
 import { applyNow } from '#test/support/applyNow';
 import { runCommandLine } from '#test/support/commandLine';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/startEtcd';
@@ -282,6 +285,17 @@ describe('the gate for writes', function () {
     assert.match(await runWithoutKeys(command), /^2 .*would be plaintext/);
     assert.match(await run(`${command} --dry-run`), /^0 .*with the key 'one'/);
     assert.match(await run(command), /^0 Created /);
+  });
+
+  it('neither moves a namespace away from its objects, nor undoes its creation without a question', async () => {
+    const key = bytesFromText('/registry/namespaces/shop');
+    const move = await keyMove(cluster, { from: key, to: bytesFromText('/aside'), isPrefix: false, isCopy: false }, {});
+    assert.match(await confirm(move), /still has objects.*shop\/holder/);
+    const { value, modRevision: revision } = (await store.get(key)) ?? assert.fail();
+    const confirmRemarks = async (lines: readonly string[]) => assert.fail(lines.join());
+    const target = { ...cluster, states: new FormerStates(), connect: async () => cluster, confirmRemarks };
+    await assert.rejects(applyNow(undoChange(target, singleWrite(key, { value, revision }))), /still has objects/);
+    assert.ok(await store.get(key));
   });
 
   it('checks again right before it writes', async () => {

@@ -13,7 +13,7 @@ import type { ChangedCluster } from './changedCluster';
  * @throws EtcdscopeError what the cluster throws.
  */
 export async function containerRefusal(
-  { store, etcdPrefixes }: ChangedCluster,
+  { store, etcdPrefixes }: Pick<ChangedCluster, 'store' | 'etcdPrefixes'>,
   deleted: DeletedKeys,
 ): Promise<ClusterChange<never> | undefined> {
   const remaining = await findRemainingObjects(store, deleted);

@@ -15,6 +15,7 @@ import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedCh
 import { gateChange } from '../writeGate';
 import { type ChangedCluster, objectReader, undoLine, withReason } from './changedCluster';
 import { bypassLine, connectionLine } from './changeLines';
+import { containerRefusal } from './containerRefusal';
 import { writesOfMove } from './plannedWrites';
 
 /** The maximum number of keys that a question names. */
@@ -50,6 +51,10 @@ export async function keyMove(
   const free = count - conflicts.count;
   if (free <= 0) {
     return refusedChange(l10n.t('Nothing was changed: all of these names are taken in {0}.', quoted(to)));
+  }
+  const refusal = isCopy ? undefined : await containerRefusal(cluster, isPrefix ? { prefix: from } : { keys: [from] });
+  if (refusal) {
+    return refusal;
   }
   const question = isCopy
     ? l10n.t('Copy {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to))
