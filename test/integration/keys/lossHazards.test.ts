@@ -93,6 +93,16 @@ describe('writes after which Kubernetes would destroy or abandon data @slow', fu
     assert.match(await read(volumeKey), /PersistentVolume/);
   });
 
+  it('ask for more than --yes if an operator could replace a Secret that cannot be decrypted', async () => {
+    const key = '/registry/example.com/databases/shop/main';
+    const metadata = { name: 'main', namespace: 'shop', uid: otherUid };
+    await setUp({ [key]: { apiVersion: 'example.com/v1', kind: 'Database', metadata } });
+    await etcd.etcdctl(['put', '/registry/secrets/shop/main', `k8s:enc:aescbc:v1:one:${'x'.repeat(48)}`]);
+    await etcd.etcdctl(['del', '/registry/', '--prefix']);
+    assert.match(await run('restore', '/registry/', '--prefix', '--wait=0'), /^2 .*new passwords.*--confirm=/);
+    assert.doesNotMatch(await read(key), /Database/);
+  });
+
   it('keep the finalizer of a namespace as long as it has objects', async () => {
     const key = '/registry/namespaces/shop';
     const metadata = { name: 'shop', uid: 'shop', deletionTimestamp: '2026-01-01T00:00:00Z' };

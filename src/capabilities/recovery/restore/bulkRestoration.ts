@@ -204,6 +204,11 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
     ...obstacleLines,
     ...(await planLines(planned, wanted)),
   ];
+  // An operator that finds its Secret gone can set a new password in the system that it manages.
+  const overreach =
+    obstacles.ownersUnknown.length > 0
+      ? l10n.t('Operators can replace the objects that cannot be decrypted, and set new passwords.')
+      : undefined;
   const restoring = (confirmLabel: string, chosen: readonly ListedDifference[]): KeysRestoration => ({
     effects: chosen.map(({ key, kind }) => ({ action: kind === 'changed' ? 'overwrite' : 'create', key })),
     ...questionOf(cluster.configuration, {
@@ -215,6 +220,7 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
         existingKeys: chosen.filter(({ kind }) => kind === 'changed').length,
         isFromOtherCluster: isOther,
         isCorrupted: source.kind === 'snapshot' && corruption.length > 0,
+        overreach,
       },
     }),
     task: l10n.t('Restoring {0}', keysText(chosen.length)),
