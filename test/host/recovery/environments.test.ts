@@ -205,12 +205,12 @@ describe('environments that are prefixes', function () {
   });
 
   it('can be in one cluster, also one below the other', async function () {
-    await cluster.put('/shop/db', 'above');
+    await cluster.put('/shop/db', '{"url":"above"}');
     await compare(/^staging$/, '/shop/');
     await answering(this, ['Copy'], () => reportAfter("Copy to '/shop/staging/'…"));
     assert.deepEqual(await contents(cluster.store, '/'), [
-      '/shop/db above',
-      '/shop/staging/db above',
+      '/shop/db {"url":"above"}',
+      '/shop/staging/db {"url":"above"}',
       '/shop/staging/web/same same',
       '/shop/staging/web/theme blue',
     ]);

@@ -38,7 +38,8 @@ describe('saving an object without the finalizer that its deletion waits for', f
   /** @param name A new one for each test: VS Code keeps documents for minutes after their editors are closed. */
   const putConfigMap = async (name: string) => {
     const key = `/registry/configmaps/shop/${name}`;
-    const metadata = { name, deletionTimestamp: '2026-12-01T12:00:00Z', finalizers: ['example.com/cleanup'] };
+    const finalizers = ['example.com/cleanup'];
+    const metadata = { name, namespace: 'shop', deletionTimestamp: '2026-12-01T12:00:00Z', finalizers };
     await put(key, 'ConfigMap', { metadata });
     return key;
   };
@@ -145,7 +146,9 @@ describe('saving an object without the finalizer that its deletion waits for', f
     await put(key, 'CustomResourceDefinition', { apiVersion: 'apiextensions.k8s.io/v1', metadata });
     await put('/registry/example.com/orders/shop/first', 'Order', { apiVersion: 'example.com/v1' });
     const hasFinalizer = async () => /customresourcecleanup/.test(valueText(await cluster.get(key)) ?? '');
-    const [warning] = await saveWithoutFinalizers(this, key, ['Undo', undefined], { isDone: hasFinalizer });
+    // The API server would refuse a new finalizer on an object that is being deleted.
+    const answers = ['Undo', 'Write Anyway', undefined];
+    const [warning] = await saveWithoutFinalizers(this, key, answers, { isDone: hasFinalizer });
     assert.match(objections.join(), /can cause problems in Kubernetes.*would stay in etcd/s);
     assert.equal(
       warning,
