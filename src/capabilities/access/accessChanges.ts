@@ -11,6 +11,7 @@ import { text } from '#core/base/shape';
 import type { Access, AccessStep } from '#core/etcd/accessRights';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { findRegistries } from '#core/health/findRegistries';
+import type { KeyPermission } from '#core/keyspace/readableKeyspace';
 import { errorSentence } from '#report/errors/errorSentences';
 import { keyFromInput, prefixFromInput, quoted } from '#report/keyInput';
 import { rangeKind, rangeText } from '#report/keyRangeText';
@@ -145,6 +146,21 @@ const withoutEffect = ({ isEnabled }: Access) =>
 const usersLine = (access: Access, role: string) =>
   l10n.t('Users with this role: {0}.', namesText(usersOf(access, role)));
 
+const podsKey = bytesFromText('/registry/pods/');
+const canWritePods = (permission: KeyPermission): boolean => permission.canWrite && isInRange(podsKey, permission);
+const kubernetesWarning = (): string => l10n.t('If API servers rely on these rights, Kubernetes STOPS working.');
+
+/** Returns a warning if API servers could rely on roles that a user loses. etcd does not say who signs in as whom. */
+function warnOfKubernetes(access: Access, roles: readonly string[]): string | false {
+  const canServe = (role: string) => role === root || access.roles.get(role)?.some(canWritePods);
+  return access.isEnabled && roles.some(canServe) && kubernetesWarning();
+}
+
+/** Returns the same warning for permissions that a role loses. */
+function warnOfLostPermissions(access: Access, role: string, lost: readonly KeyPermission[]): string | false {
+  return access.isEnabled && usersOf(access, role).length > 0 && lost.some(canWritePods) && kubernetesWarning();
+}
+
 const nameShape = (value: unknown): value is string => text(500)(value) && value !== '';
 const nameField = required(argument(field.text(l10n.t('The name of the user.'), nameShape)));
 const roleField = required(argument(field.text(l10n.t('The name of the role.'), nameShape)));
@@ -194,14 +210,17 @@ export const grantCapability = accessChange(
     // etcd replaces only the first permission with this key, and otherwise adds a second one for the range
     // (server/auth/store.go).
     const isAmbiguous = former.length > 0 && (own ?? []).filter(({ key }) => equalBytes(key, range.key)).length > 1;
+    const lockout = input.permission !== 'readwrite' && warnOfLostPermissions(access, role, former);
     return {
       question: l10n.t('Let the role {role} {rights} {keys}?', words),
       lines: [
         own ? usersLine(access, role) : l10n.t('The role does not exist, and is added.'),
         former[0] && l10n.t('This replaces its permission to {0} these keys.', rightsText(former[0])),
+        lockout,
         await warnAboutRange(source, range, signal),
         withoutEffect(access),
       ],
+      isDrastic: Boolean(lockout),
       overreach: rangeKind(range) === 'prefix' ? await prefixOverreach(source, range.key, { signal }) : undefined,
       done: l10n.t('The role {role} can now {rights} {keys}.', words),
       steps: () => [
@@ -223,17 +242,21 @@ export const revokeCapability = accessChange(
     const { role } = input;
     const range = rangeOf(input);
     const words = { role: name(role), keys: rangeText(range) };
+    const lost = access.roles.get(role)?.filter(each => isSameRange(each, range)) ?? [];
     // This is a refusal and not "nothing to do": otherwise, a mistyped range would exit with 0 and leave the access in
     // place.
-    if (!access.roles.get(role)?.some(each => isSameRange(each, range))) {
+    if (lost.length === 0) {
       return refusedChange(l10n.t('The role {role} has no permission for exactly {keys}.', words));
     }
+    const lockout = warnOfLostPermissions(access, role, lost);
     return {
       question: l10n.t('Revoke the permission of the role {role} for {keys}?', words),
       lines: [
         usersLine(access, role),
+        lockout,
         withoutEffect(access) || l10n.t('They lose access at once, unless a different permission covers these keys.'),
       ],
+      isDrastic: Boolean(lockout),
       done: l10n.t('Revoked the permission of the role {role} for {keys}.', words),
       steps: () => [{ kind: 'RoleRevokePermission', role, range }],
     };
@@ -295,13 +318,15 @@ export const revokeRoleCapability = accessChange(
         l10n.t('This would lock you out: this connection signs in as {user}. Connect as root to do it.', words),
       );
     }
+    const lockout = warnOfKubernetes(access, [role]);
     return {
       question: l10n.t('Revoke the role {role} from the user {user}?', words),
       lines: [
         l10n.t('Remaining roles: {0}.', namesText(roles.filter(each => each !== role))),
         withoutEffect(access) || l10n.t('Clients that sign in as this user lose the access of this role at once.'),
+        lockout,
       ],
-      isDrastic: role === root,
+      isDrastic: role === root || Boolean(lockout),
       done: l10n.t('The user {user} no longer has the role {role}.', words),
       steps: () => [{ kind: 'UserRevokeRole', user, role }],
     };
@@ -333,15 +358,6 @@ export const addUserCapability = accessChange(
           steps: password => [{ kind: 'UserAdd', user, password }],
         },
 );
-
-function warnOfKubernetes(access: Access, roles: readonly string[]): string | false {
-  const key = bytesFromText('/registry/pods/');
-  const canServe = (role: string) =>
-    role === root || access.roles.get(role)?.some(each => each.canWrite && isInRange(key, each));
-  return (
-    access.isEnabled && roles.some(canServe) && l10n.t('If API servers rely on these rights, Kubernetes STOPS working.')
-  );
-}
 
 export const deleteUserCapability = accessChange(
   {

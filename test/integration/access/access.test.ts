@@ -107,6 +107,26 @@ describe('users, roles and permissions @newEtcd', () => {
       assert.deepEqual((await store.access.read()).roles.get('new'), []);
     }));
 
+  it('require the name of the connection if API servers could rely on what is taken away', () =>
+    withEtcd({ auth }, async ({ open }) => {
+      const store = await open({ auth: root });
+      const range = { role: 'kube', key: '/registry/', prefix: true };
+      await change(store, 'access grant', { ...range, permission: 'readwrite' });
+      assert.equal((await run(store, 'access revoke', range)).mustType, undefined, 'No user has the role yet.');
+      await change(store, 'access grant-role', { name: 'app', role: 'kube' });
+      const losses = [
+        await run(store, 'access revoke', range),
+        await run(store, 'access grant', { ...range, permission: 'read' }),
+        await run(store, 'access revoke-role', { name: 'app', role: 'kube' }),
+        await run(store, 'access delete-role', { role: 'kube' }),
+        await run(store, 'access delete-user', { name: 'app' }),
+      ];
+      for (const { mustType, text } of losses) {
+        assert.equal(mustType, 'lab', text);
+        assert.match(text, /Kubernetes STOPS working/);
+      }
+    }));
+
   it('are enabled only with a password of root that works, and with a user for Kubernetes', () =>
     withEtcd({}, async ({ open, etcd }) => {
       const store = await open();
