@@ -1,7 +1,7 @@
 /** Detects a prefix such as `/app` that probably stands for the directory `/app/`, but also covers `/apple`. */
 
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, concatBytes } from '#core/base/bytes';
+import { bytesFromText, concatBytes, equalBytes, startsWithBytes } from '#core/base/bytes';
 import { nextKey, prefixEnd, prefixRange } from '#core/base/keyRange';
 import type { CallOptions } from '#core/base/keyValue';
 import { delimitersFrom } from '#core/keyspace/delimiters';
@@ -34,6 +34,11 @@ export function directoryOfPrefix({ configuration }: Keyspace, prefix: Uint8Arra
   return concatBytes(prefix, delimiter);
 }
 
+function neighborSentence(prefix: Uint8Array, neighbor: Uint8Array, directory: Uint8Array): string {
+  const words = { prefix: quoted(prefix), other: quoted(neighbor), directory: quoted(directory) };
+  return l10n.t('The prefix {prefix} also covers {other}, which is not below {directory}.', words);
+}
+
 /**
  * Returns the first such key; undefined if there is none. The key that equals the prefix does not count.
  * @throws whatever the reader throws.
@@ -58,9 +63,8 @@ export async function findPrefixNeighbor(
   if (!neighbor) {
     return undefined;
   }
-  const words = { prefix: quoted(prefix), other: quoted(neighbor.key), directory: quoted(directory) };
   return {
-    sentence: l10n.t('The prefix {prefix} also covers {other}, which is not below {directory}.', words),
+    sentence: neighborSentence(prefix, neighbor.key, directory),
     isDirectoryUsed: (inside?.count ?? 0) > 0,
   };
 }
@@ -76,4 +80,27 @@ export async function prefixOverreach(
 ): Promise<string | undefined> {
   const neighbor = await findPrefixNeighbor(keyspace, prefix, options);
   return neighbor?.isDirectoryUsed ? neighbor.sentence : undefined;
+}
+
+/**
+ * Returns the `overreach` of a change that writes `keys`, which were selected by a prefix and need not exist now.
+ * @throws whatever the reader throws.
+ */
+export async function overreachOfKeys(
+  keyspace: Keyspace,
+  prefix: Uint8Array,
+  keys: readonly Uint8Array[],
+): Promise<string | undefined> {
+  if (!endsWithinName(prefix)) {
+    return undefined;
+  }
+  const directory = directoryOfPrefix(keyspace, prefix);
+  const isInside = (key: Uint8Array): boolean => startsWithBytes(key, directory);
+  const neighbor = keys.find(key => !isInside(key) && !equalBytes(key, prefix));
+  if (!neighbor) {
+    return undefined;
+  }
+  const [stored] = await keyspace.store.ranges([{ ...prefixRange(directory), limit: 1, keysOnly: true }]);
+  const isDirectoryUsed = keys.some(isInside) || (stored?.count ?? 0) > 0;
+  return isDirectoryUsed ? neighborSentence(prefix, neighbor, directory) : undefined;
 }

@@ -103,6 +103,16 @@ describe('writes after which Kubernetes would destroy or abandon data @slow', fu
     assert.doesNotMatch(await read(key), /Database/);
   });
 
+  it('ask for more than --yes if the prefix of a restore reaches beside its directory', async () => {
+    await setUp({ '/app/a': {}, '/apple/a': {}, '/job-1': {}, '/job-2': {} });
+    await etcd.etcdctl(['del', '', '--prefix']);
+    assert.match(await run('restore', '/app', '--prefix'), /^2 .*also covers '\/apple\/a'.*--confirm=/);
+    assert.match(await run('restore', '/app/', '--prefix'), /^0 /);
+    assert.match(await run('restore', '/app', '--prefix'), /^2 .*also covers '\/apple\/a'/);
+    assert.equal(await read('/apple/a'), '');
+    assert.match(await run('restore', '/job', '--prefix'), /^0 /);
+  });
+
   it('keep the finalizer of a namespace as long as it has objects', async () => {
     const key = '/registry/namespaces/shop';
     const metadata = { name: 'shop', uid: 'shop', deletionTimestamp: '2026-01-01T00:00:00Z' };

@@ -40,6 +40,7 @@ import { withoutOwnerText } from '../../keys/shared/omittedObjects';
 import { writesOfRestoration } from '../../keys/shared/plannedWrites';
 import { canUndo } from '../../keys/shared/undoableWrite';
 import { type GateOptions, gateChange, withWarnings } from '../../keys/writeGate';
+import { overreachOfKeys } from '../../prefixNeighbor';
 import type { Source } from '../../source';
 import type { ComparisonRequest } from '../compare/comparisonRequest';
 import type { ListedDifference } from '../compare/differenceList';
@@ -195,10 +196,13 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
   const isOther = await isFromOtherCluster(cluster, source);
   const { lines: obstacleLines, conflicting } = restoreObstacleTexts(obstacles, cluster.etcdPrefixes);
   const corruption = await corruptionLines(source);
+  const wantedKeys = wanted.map(({ key }) => key);
+  const neighbor = await overreachOfKeys(cluster, compared.prefix, wantedKeys);
   const lines = [
     isOther && l10n.t('⚠ THESE KEYS ARE FROM A DIFFERENT CLUSTER.'),
     connectionLine(cluster.configuration),
     isAskedAgain && l10n.t('⚠ ASKED AGAIN, because volumes or addresses have changed in the meantime.'),
+    neighbor && `⚠ ${neighbor}`,
     ...corruption,
     ...compared.notes,
     ...obstacleLines,
@@ -208,7 +212,7 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
   const overreach =
     obstacles.ownersUnknown.length > 0
       ? l10n.t('Operators can replace the objects that cannot be decrypted, and set new passwords.')
-      : undefined;
+      : neighbor;
   const restoring = (confirmLabel: string, chosen: readonly ListedDifference[]): KeysRestoration => ({
     effects: chosen.map(({ key, kind }) => ({ action: kind === 'changed' ? 'overwrite' : 'create', key })),
     ...questionOf(cluster.configuration, {
