@@ -148,6 +148,8 @@ describe("an application's keys", () => {
     await chooseFromContextMenu(treeRow(page, 'config'), 'New Key…');
     await quickInput(page).getByText('prod/', { exact: true }).waitFor();
     await page.keyboard.type('st');
+    // The list for "s" has the same directory, and is replaced a moment later.
+    await quickInput(page).getByText('/config/st', { exact: true }).waitFor();
     await quickInput(page).getByText('prod/', { exact: true }).waitFor({ state: 'detached' });
     await quickInput(page).getByText('staging/', { exact: true }).click();
     await quickInput(page).getByText('mail.properties').waitFor();
