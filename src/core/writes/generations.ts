@@ -11,6 +11,7 @@ import { yieldIfDue } from '../base/eventLoop';
 import type { KeyValue } from '../base/keyValue';
 import { keyText } from '../keyspace/keyText';
 import { readKey } from '../keyspace/readKey';
+import { asApiServerReads } from '../kubernetes/asApiServerReads';
 import { decodeValue } from '../kubernetes/decodeValue';
 import {
   equalJson,
@@ -171,7 +172,13 @@ function isBuiltInChanged(object: JsonObject, stored: JsonObject): boolean {
     return false;
   }
   const metadata = desiredMetadata.get(stored.kind);
-  return isDesiredStateChanged(object, stored) || (!!metadata && differsAt(['metadata', metadata], object, stored));
+  if (metadata && differsAt(['metadata', metadata], object, stored)) {
+    return true;
+  }
+  // Removing a field that has its default changes nothing for the API server.
+  return (
+    isDesiredStateChanged(object, stored) && isDesiredStateChanged(asApiServerReads(object), asApiServerReads(stored))
+  );
 }
 
 /** A value from a backup or a different cluster can bring a status that has seen later generations than the current. */
@@ -185,6 +192,6 @@ function withTemplateGeneration(object: JsonObject, stored: JsonObject): JsonObj
   if (!Number.isSafeInteger(last)) {
     return object;
   }
-  const next = last + Number(differsAt(['spec', 'template'], object, stored));
+  const next = last + Number(differsAt(['spec', 'template'], asApiServerReads(object), asApiServerReads(stored)));
   return objectAt(withValueAt(object, templateGenerationPath, String(next)));
 }
