@@ -101,7 +101,7 @@ describe('bringing back what was deleted', function () {
     });
     const detail = dialogs[0]?.detail ?? '';
     assert.match(detail, /^Created again with their leases, and DELETED when these expire: 1 key\.$/m);
-    assert.match(detail, /^Not restored, because they had a lease [^\n]*: 1 key\.$/m);
+    assert.match(detail, /^Not restored, because they had a lease [^\n]*: '[^']+'\.$/m);
     const { keyValues } = await store.range({ key: bytes('/gone/'), rangeEnd: bytes('/gone0') });
     assert.deepEqual(
       keyValues.map(({ value, lease }) => [Buffer.from(value).toString(), lease]),

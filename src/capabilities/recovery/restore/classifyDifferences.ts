@@ -146,7 +146,7 @@ export function leftOutTexts(plan: KeyRestorePlan): readonly string[] {
     expired.length > 0 &&
       l10n.t(
         'Not restored, because they had a lease and would never expire without it: {0}.',
-        keysText(expired.length),
+        namesOf(expired.map(({ key }) => key)),
       ),
     internal.length > 0 &&
       l10n.t('Not restored, because Kubernetes updates them itself: {0}.', keysText(internal.length)),
