@@ -9,8 +9,19 @@ import { isCompressed, type PackedFormat, readPackedFormat } from '#core/snapsho
 
 export type ExportKind = ExportFormat | 'manifests';
 
+/** Texts that can be the only copy of something: Kubernetes objects, the JSON of `etcdctl get`, or keys for TLS and encryption. */
+export const copyKinds = ['objects', 'etcdctlJson', 'credentials'] as const;
+
 /** A `database` is any other file of etcd or kine, such as a write-ahead log. A `table` is a list of objects. */
-export type FileKind = ExportKind | 'snapshot' | 'database' | 'archive' | 'binary' | 'table' | 'text';
+export type FileKind =
+  | ExportKind
+  | (typeof copyKinds)[number]
+  | 'snapshot'
+  | 'database'
+  | 'archive'
+  | 'binary'
+  | 'table'
+  | 'text';
 
 export interface KnownFile {
   readonly kind: FileKind;
@@ -73,5 +84,28 @@ function recognizeText(start: string, { format }: PackedFormat): FileKind {
   if (/kubectl apply (?:--server-side )?-f FILE/.test(comments)) {
     return 'manifests';
   }
-  return /^(?:NAMESPACE|NAME|LAST SEEN) {2}/.test(start) ? 'table' : 'text';
+  if (/^(?:NAMESPACE|NAME|LAST SEEN) {2}/.test(start)) {
+    return 'table';
+  }
+  return recognizeCopy(start.slice(comments.length).trimStart()) ?? 'text';
+}
+
+/** A list without keys or objects is no copy of anything. */
+function recognizeCopy(body: string): FileKind | undefined {
+  if (/^(?:-----BEGIN |K10[\da-f]+::)/.test(body)) {
+    return 'credentials';
+  }
+  if (/^\{\s*(?:"header":\s*\{[^{}]*\},\s*)?"kvs":/.test(body)) {
+    return 'etcdctlJson';
+  }
+  const isYamlObject = /^(?:---\n)?(?:kind: .*\n)?apiVersion: /.test(body);
+  const isJsonObject = /^\{\s*(?:"kind":[^,]*,\s*)?"apiVersion":/.test(body);
+  if (!isYamlObject && !isJsonObject) {
+    return undefined;
+  }
+  if (/(?:^kind: |"kind":\s*")(?:EncryptionConfiguration|Config)\b/m.test(body)) {
+    return 'credentials';
+  }
+  const isEmptyList = /^(?:items:| {2}"items":) \[\s*\]/m.test(body);
+  return isEmptyList ? undefined : 'objects';
 }

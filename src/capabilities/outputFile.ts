@@ -3,10 +3,13 @@
 import { lstat } from 'node:fs/promises';
 import { EtcdscopeError } from '#core/base/errors';
 import { replacePrivateFile } from '#core/base/partialFiles';
-import { type ExportKind, type FileKind, type KnownFile, recognizeFile } from './fileKinds';
+import { copyKinds, type ExportKind, type FileKind, type KnownFile, recognizeFile } from './fileKinds';
 
-/** A `report` can also be a list. `rawKeys` is a list that can have any bytes, as a `value` can. */
-export type OutputKind = ExportKind | 'snapshot' | 'archive' | 'report' | 'rawKeys' | 'value';
+/**
+ * A `report` can also be a list. `rawKeys` is a list that can have any bytes, as a `value` can. A `range` has keys with
+ * their values, and is empty only if none was found.
+ */
+export type OutputKind = ExportKind | 'snapshot' | 'archive' | 'report' | 'rawKeys' | 'value' | 'range';
 
 /** What each output replaces. A corrupted snapshot is `binary`. */
 const replacedKinds: Readonly<Record<OutputKind, readonly FileKind[]>> = {
@@ -19,6 +22,7 @@ const replacedKinds: Readonly<Record<OutputKind, readonly FileKind[]>> = {
   report: ['table', 'text'],
   rawKeys: ['binary', 'table', 'text'],
   value: ['binary', 'table', 'text'],
+  range: ['binary', 'table', 'text'],
 };
 
 export class OutputFile {
@@ -36,16 +40,25 @@ export class OutputFile {
     // Writing refuses everything but a regular file.
     const exists = (await lstat(path).catch(() => undefined))?.isFile();
     const file = new OutputFile(path, kind, exists ? await recognizeFile(path) : undefined);
-    if (kind !== 'value') {
+    if (!file.isJudgedByContent) {
       file.refuseOtherKind();
     }
     return file;
   }
 
+  /**
+   * True if only the written bytes show whether they are of the same kind as the old file. For example, a value can be
+   * an archive, and `decode` prints an object.
+   */
+  private get isJudgedByContent(): boolean {
+    const isOverCopy = copyKinds.some(kind => kind === this.old?.kind);
+    return this.kind === 'value' || this.kind === 'range' || (this.kind === 'report' && isOverCopy);
+  }
+
   /** True if an old file must not outlast a failure, because it would be taken for the current report or list. */
   get isReport(): boolean {
     // If a command fails early, only its old file shows whether its argument names a key or a type of objects.
-    return this.kind === 'value' ? this.old?.kind === 'table' : this.kind === 'report' || this.kind === 'rawKeys';
+    return this.isJudgedByContent ? this.old?.kind === 'table' : this.kind === 'report' || this.kind === 'rawKeys';
   }
 
   /**
@@ -58,9 +71,12 @@ export class OutputFile {
     findGaps: () => readonly string[] | Promise<readonly string[]> = () => [],
   ): Promise<void> {
     const checkWritten = async (written: string) => {
-      if (this.kind === 'value') {
-        // A value can be an archive, for example. It then replaces the archive of an earlier run.
-        this.refuseOtherKind((await recognizeFile(written))?.kind);
+      if (this.isJudgedByContent) {
+        const writtenKind = (await recognizeFile(written))?.kind;
+        if (this.kind === 'range' && writtenKind === undefined && this.old && !this.isReport) {
+          throw new EtcdscopeError('file.unwritable', { path: this.path, reason: 'nothingFound' });
+        }
+        this.refuseOtherKind(writtenKind);
       } else if (!this.isReport) {
         this.refuseNewGaps(await findGaps());
       }

@@ -37,6 +37,8 @@ export function notWrittenSentence(path: string, error: unknown): string {
         name,
         kind: nameKind(found),
       });
+    case 'nothingFound':
+      return l10n.t('Nothing was found, so {name} stays as it was.', { name });
     case 'incomplete':
       return l10n.t(
         'Nothing was written: this export is incomplete, so it does not replace {name}. To keep it, choose a different name.',
@@ -63,6 +65,12 @@ function nameKind(kind: string | undefined): string {
       return l10n.t('an exported script');
     case 'manifests':
       return l10n.t('an export of manifests');
+    case 'objects':
+      return l10n.t('a file of Kubernetes objects, and this output has none');
+    case 'etcdctlJson':
+      return l10n.t('a file of keys in the JSON of etcdctl, and this output is not');
+    case 'credentials':
+      return l10n.t('a file of certificates, keys or tokens');
     default:
       return l10n.t('a different kind of file');
   }

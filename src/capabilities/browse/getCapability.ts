@@ -55,12 +55,16 @@ export const getCapability: Capability<'keyspace', GetInput, ReadValue | ObjectT
   report: result => ('tables' in result ? objectTablesView(result) : valueView(result)),
   takesDirectory: true,
   preferredStream: 'value',
-  kindOfStream: (name, { keysOnly, countOnly, noHeaders, watch }) => {
+  kindOfStream: (name, input) => {
+    const { keysOnly, countOnly, noHeaders, watch } = input;
     const isList = countOnly || noHeaders || watch || ['wide', 'name', 'custom-columns'].includes(name);
     if (keysOnly) {
       return 'rawKeys';
     }
-    return isList ? 'report' : 'value';
+    if (isList) {
+      return 'report';
+    }
+    return isRange(input) ? 'range' : 'value';
   },
   streams: {
     value: printValue,

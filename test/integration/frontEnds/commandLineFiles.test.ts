@@ -82,6 +82,47 @@ describe('the files of the command line', function () {
     assert.ok(before.equals(await readFile(path('a.db'))) && !existsSync(path('b.db')));
   });
 
+  it('keep credentials and copies of keys if a command fails, finds nothing, or prints something else @slow', async () => {
+    const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', namespace: 'shop' } };
+    await etcd.etcdctl(['put', '/registry/configmaps/shop/a', JSON.stringify(object)]);
+    const kept = {
+      'sa.key': '-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----\n',
+      'encryption.yaml': '# Keys\n\napiVersion: apiserver.config.k8s.io/v1\r\nkind: EncryptionConfiguration\r\n',
+      kubeconfig: 'apiVersion: v1\nclusters: []\nkind: Config\n',
+      token: 'K10abc::server:def\n',
+      'etcdctl.json': await etcd.etcdctl(['get', '/key', '-w', 'json']),
+    };
+    const commands = [
+      ['list', '/key'],
+      ['list', '/typo/', '-o', 'name'],
+      ['list', '--at', '999999', '-o', 'name'],
+      ['get', '/key'],
+      ['get', 'cm', '-n', 'shop', '-o', 'yaml'],
+    ];
+    for (const [name, content] of Object.entries(kept)) {
+      await writeFile(path(name), content);
+      for (const args of commands) {
+        assert.equal((await run(...args, '--out', path(name))).code, 2, `${name} ${args}`);
+        assert.equal(await readFile(path(name), 'utf8'), content, `${name} ${args}`);
+      }
+    }
+    const copies = [
+      ['shop', 'shopp', 'get', 'cm', '-o', 'yaml', '-n'],
+      ['shop', 'shopp', 'get', 'cm', '-o', 'json', '-n'],
+      ['/k', '/typo', 'get', '--prefix', '-w', 'json'],
+      ['/k', '/typo', 'get', '--prefix'],
+    ];
+    for (const [index, [right = '', mistyped = '', ...args]] of copies.entries()) {
+      const file = path(`copy-${index}`);
+      for (const _ of ['create', 'replace']) {
+        assert.equal((await run(...args, right, '--out', file)).code, 0, `${args}`);
+      }
+      const before = await readFile(file, 'utf8');
+      assert.equal((await run(...args, mistyped, '--out', file)).code, 2, `${args}`);
+      assert.equal(await readFile(file, 'utf8'), before, `${args}`);
+    }
+  });
+
   it('need their original names to be a write-ahead log', async () => {
     const original = join(etcd.members[0]?.dataDirectory ?? '', 'member/wal/0000000000000000-0000000000000000.wal');
     await cp(original, path('renamed/other.wal'));
