@@ -257,7 +257,7 @@ describe('creating and deleting keys', function () {
 
   it('says how long controllers take after a corrupted object is restored or deleted', async function () {
     const name = '/registry/configmaps/shop/a';
-    const object = JSON.stringify({ kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a' } });
+    const object = JSON.stringify({ kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a', namespace: 'shop' } });
     const { revision } = await cluster.put(name, object);
     const messages: string[] = [];
     const endScript = scriptDialogs({ information: collectIn(messages) });
