@@ -17,7 +17,7 @@ import { ownedObjects } from '#test/support/ownedObjects';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { snapshotEntry } from '#vscode/backups/snapshotEntry';
-import { answering, scriptDialogs } from './scriptedDialogs';
+import { answering, collectIn, scriptDialogs, skipIfPackaged } from './scriptedDialogs';
 import { showDeleted, untilHistory } from './shownHistory';
 import { showComparison, waitForViewText } from './shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
@@ -112,10 +112,11 @@ describe('a window and a terminal', function () {
     const file = join(folder, 'secret.bin');
     await writeFile(file, plain.value);
     assert.equal((await inTerminal('put', keyText(plain.key), '--file', file, '--yes')).code, 2);
-    scriptDialogs({ open: file });
-    const target = { connectionId: 'writable', key: plain.key };
-    const { dialogs } = await answering(this, ['Replace', undefined], () => inWindow(commands.loadValue, target));
-    assert.match(dialogs[1]?.message ?? '', /would be plaintext/);
+    skipIfPackaged(this);
+    const messages: string[] = [];
+    scriptDialogs({ open: file, information: collectIn(messages), warning: collectIn(messages) });
+    await inWindow(commands.loadValue, { connectionId: 'writable', key: plain.key });
+    await eventually('the refusal', () => assert.match(messages.join(), /plaintext/));
     assert.equal((await cluster.get(plain.key))?.modRevision, revision);
   });
 

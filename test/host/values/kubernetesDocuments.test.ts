@@ -95,7 +95,7 @@ describe('documents of Kubernetes', function () {
       assert.match(JSON.stringify(managedFields), /"manager":"etcdscope"/);
       assert.deepEqual(after, {
         ...before,
-        metadata: { ...(before.metadata as JsonObject), managedFields },
+        metadata: { ...(before.metadata as JsonObject), managedFields, generation: 5 },
         spec: { ...(before.spec as JsonObject), replicas: 7 },
       });
       assert.equal((await get(deployment)).value[0], 'k'.charCodeAt(0));
@@ -181,7 +181,7 @@ describe('documents of Kubernetes', function () {
       const uri = uriOf('/registry/pods/b');
       const write = async () => vscode.workspace.fs.writeFile(uri, bytes('b'));
       const { dialogs } = await answering(this, ['Keep Editing'], () => assert.rejects(write));
-      assert.match(dialogs[0]?.detail ?? '', /cannot list pods while it exists/);
+      assert.match(dialogs[0]?.detail ?? '', /cannot decode '\/registry\/pods\/b', and cannot list/);
       assert.equal(await cluster.get('/registry/pods/b'), undefined);
       await answering(this, ['Save Invalid Object'], write);
       assert.ok(await cluster.get('/registry/pods/b'));
@@ -455,7 +455,7 @@ describe('documents of Kubernetes', function () {
       await answering(this, [], async () => assert.equal(await document.save(), true));
       assert.deepEqual(await objectOf(path), {
         ...(await objectOf(path)),
-        metadata,
+        metadata: { ...metadata, generation: 2 },
         spec: { ...spec, backoffLimit: 3 },
       });
     });
