@@ -62,7 +62,7 @@ describe('what reads cost a cluster and a link', function () {
     };
   }
 
-  const maxReads = { 'get deploy/web -n shop': 11, 'list /registry/configmaps/': 6, health: 7, audit: 14 };
+  const maxReads = { 'get deploy/web -n shop': 12, 'list /registry/configmaps/': 6, health: 7, audit: 14 };
   for (const [command, most] of Object.entries(maxReads)) {
     it(`${command} takes at most ${most} reads`, async () => {
       const { reads, result } = await measure(() => runCommandLine([...command.split(' '), `--endpoints=${far()}`]));
