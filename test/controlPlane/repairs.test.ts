@@ -242,7 +242,9 @@ describe('findings and restores, with a real API server', function () {
     };
     for (const [path, value] of Object.entries(values)) {
       await writeFile(file, JSON.stringify({ key: `/registry/${path}`, value: JSON.stringify(value) }));
-      assert.match(await run('import', file, '--yes'), /Nothing was written: \S+ is not an object/, path);
+      const output = await run('import', file, '--yes');
+      assert.match(output, /Nothing was written.*(cannot decode|must match the key|apiVersion)/, output);
+      assert.equal(await plane.etcd.etcdctl(['get', `/registry/${path}`]), '');
     }
   });
 

@@ -129,7 +129,7 @@ describe('the capabilities that change keys, without VS Code', () => {
     await change('put', { key, value });
     assert.equal(decodeValue(bytes(key), (await stored(key)) ?? emptyBytes).format, 'kubernetes-protobuf');
     assert.match(await refusal('put', { key, value: `${value}dta: {}` }), /Line 4, column 1: .*dta/);
-    assert.match(await refusal('put', { key, value: 'hello', exact: true }), /could not decode/);
+    assert.match(await refusal('put', { key, value: 'hello', exact: true }), /cannot decode/);
   });
 
   it('refuse an object that does not belong at its key, also as exact bytes', async () => {
@@ -140,9 +140,9 @@ describe('the capabilities that change keys, without VS Code', () => {
     const file = join(folder, 'web.bin');
     await writeFile(file, (await stored(key)) ?? emptyBytes);
     assert.match(said(await plan('put', { key: other, file })), /would refuse.*The namespace must match the key/s);
-    assert.match(await refusal('put', { key: '/registry/pods/shop/web', file }), /could not decode/);
-    assert.match(await refusal('put', { key: '/registry/deployments/shop/web', value: json({}) }), /could not decode/);
-    assert.match(await refusal('put', { key, value: json({ data: ['list'] }), exact: true }), /could not decode/);
+    assert.match(await refusal('put', { key: '/registry/pods/shop/web', file }), /cannot decode/);
+    assert.match(await refusal('put', { key: '/registry/deployments/shop/web', value: json({}) }), /cannot decode/);
+    assert.match(await refusal('put', { key, value: json({ data: ['list'] }), exact: true }), /cannot decode/);
     await change('put', { key, value: json({ data: { a: 'text' } }), exact: true });
   });
 
@@ -169,7 +169,8 @@ describe('the capabilities that change keys, without VS Code', () => {
     await change('put', { key, value: JSON.stringify({ ...type, metadata, data: { mine: '0' } }) });
     const other = textAt(read, {}).replace('"web"', '"api"');
     assert.doesNotMatch(await refusal('put', { key, value: other }), /was changed since/);
-    await change('put', { key, value: textAt(read, { mine: '1' }), skipValidation: true });
+    const forced = { key, value: textAt(read, { mine: '1' }), skipValidation: true };
+    assert.match(await refusal('put', forced), /was changed since/);
   });
 
   it('never write plaintext where values are encrypted', async () => {

@@ -115,9 +115,12 @@ describe('the commands in the documentation', () => {
             line,
           );
         const timeLimit = words[0] === 'watch' || words[0] === 'load' ? ['--seconds=1'] : [];
+        const withoutSeconds = words.filter(
+          (word, at) => timeLimit.length === 0 || (!word.startsWith('--seconds') && words[at - 1] !== '--seconds'),
+        );
         const added = isChange ? ['--dry-run'] : timeLimit;
         const { code, stdout, stderr } = await runCommandLine(
-          [...words, ...added, '--settings=settings.json'],
+          [...withoutSeconds, ...added, '--settings=settings.json'],
           { ETCDCTL_ENDPOINTS: etcd.endpoints.join() },
           folder,
         );

@@ -42,7 +42,8 @@ describe('the help of the command line', () => {
       await putStoredKeys(store).finally(() => store.close());
       await cp(troubleSample, join(folder, 'etcd-logs.tar.gz'));
       await cp(join(repositoryRoot, 'test/fixtures/incidents/bad-rollout.tar.gz'), join(folder, 'member.tgz'));
-      await writeFile(join(folder, 'settings.json'), '{}');
+      const connections = [{ name: 'lab', endpoints: etcd.endpoints }];
+      await writeFile(join(folder, 'settings.json'), JSON.stringify({ 'etcdscope.connections': connections }));
       await run('put', '/app/config', 'off', '--yes');
       await grantLease(etcd.endpoints, 0x694d77aa9e38260fn);
       await run('snapshot', 'save', 'backup.db');
@@ -61,9 +62,15 @@ describe('the help of the command line', () => {
         // The addresses of new members lead nowhere, and a watch has no end.
         const timeLimit = name === 'watch' ? ['--seconds=1'] : [];
         const added = /^member (add|update|remove)/.test(name) ? ['--dry-run'] : timeLimit;
-        for (const line of presentItems([...lines, hasJson && `${lines[0]} -o json`])) {
+        const settings = name === 'mcp' ? ['--settings=settings.json'] : [];
+        const asJson = `${lines[0]?.replace(/ --out \S+/, '')} -o json`;
+        for (const line of presentItems([...lines, hasJson && asJson])) {
           const words = Array.from(line.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word).slice(1);
-          const { code, stdout, stderr } = await (line === lines[0] ? runInNewProcess : run)(...words, ...added);
+          const { code, stdout, stderr } = await (line === lines[0] ? runInNewProcess : run)(
+            ...words,
+            ...added,
+            ...settings,
+          );
           const [time] = /"(?:time|from|to|since|\w+(?:At|Time|Since|After|Before))": 1\d{12}\b/.exec(stdout) ?? [];
           // A check that finds something ends with 1, after its report.
           if (time || (code !== 0 && !(code === 1 && (stdout !== '' || line.includes('--out'))))) {
