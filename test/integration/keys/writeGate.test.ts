@@ -338,7 +338,9 @@ describe('the gate for writes', function () {
   });
 
   it('says what the deletion of a namespace or a Service leaves', async () => {
-    assert.match(await run('delete ns shop'), /evictions and token requests in it fail/);
+    assert.match(await run('delete ns shop'), /^2 .*still has objects/);
     assert.match(await run('delete svc holder -n shop'), /stay taken for some minutes/);
+    await etcd.etcdctl(['del', '/registry/services/specs/shop/holder']);
+    assert.match(await run('delete ns shop'), /evictions and token requests in it fail/);
   });
 });
