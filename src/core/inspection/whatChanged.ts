@@ -314,7 +314,7 @@ function linesOf(
   const first = lines.filter((line, index) => index < limit || line === stopped || risky.includes(line));
   // Without its rollback, a bad value would seem to be still in place.
   const latest = first.map(line => lines.reduce((last, each) => (replaces(each, last) ? each : last), line));
-  const byPriority = new Set([stopped, ...first.flatMap((line, index) => [line, latest[index]])].filter(Boolean));
+  const byPriority = new Set([stopped, ...first.flatMap((line, index) => [latest[index], line])].filter(Boolean));
   const kept = [...byPriority].slice(0, facts.options.limit);
   const shown = lines.filter(line => kept.includes(line));
   // As an example of no trouble, an object would seem to be cleared although its other change is only beyond the limit.

@@ -48,9 +48,12 @@ describe('the cause of a recorded incident, after a compaction,', function () {
   });
 
   it('shows the rollback of a listed rollout, whatever the limit is', async () => {
-    const text = textOf(await readRecording('reused-late.db.gz', { limit: 1 }));
+    const text = textOf(await readRecording('reused-late.db.gz', { limit: 2 }));
     assert.match(text, /calm:2 → calm:3.*calm:3 → calm:2/s);
     assert.doesNotMatch(text, /calm:1/);
+    const oneLine = textOf(await readRecording('reused-late.db.gz', { limit: 1 }));
+    assert.match(oneLine, /calm:3 → calm:2/);
+    assert.doesNotMatch(oneLine, /calm:2 → calm:3/);
   });
 
   it('has no trigger if the time at which Pods were lost is unknown', async () => {
