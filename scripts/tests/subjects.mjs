@@ -81,6 +81,7 @@ const subjects = {
     also: [
       'browse/references',
       'core/kubernetes',
+      'directEdits',
       'health/lostQuorum',
       'keysAsFiles',
       'mainTasks',

@@ -22,7 +22,7 @@ export function editProblemSentence(problem: EditProblem): string {
     badDuration: l10n.t("'{field}' must be a duration, such as 1h30m or 15s.", { field }),
     badBase64: l10n.t("'{field}' must be base64.", { field }),
     placeholder: l10n.t(
-      "'{field}' is a placeholder, and the hidden value that it stands for is not stored in this field. Replace it with the value itself: Reveal Values shows it in the document that the placeholder is from.",
+      "'{field}' is a placeholder, and the hidden value that it stands for is not stored in this field. Reveal the values in the document that the placeholder is from, and copy the value itself.",
       { field },
     ),
     missingKind: l10n.t('The object has no kind.'),
