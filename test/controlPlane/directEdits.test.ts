@@ -25,6 +25,8 @@ const workload = { spec: { selector: { matchLabels: labels }, template } };
 const job = { spec: { suspend: true, template: { spec: podSpec({ restartPolicy: 'Never' }) } } };
 const newImage = { spec: { template: { spec: { containers: [{ name: 'web', image: 'web:2' }] } } } };
 const replicas = { spec: { replicas: 3 } };
+const custom = { apiVersion: 'example.com/v1', spec: {} };
+const customPatches = [{ spec: { size: null } }, replicas, { status: { ready: true } }];
 const withoutDefault = { spec: { revisionHistoryLimit: null, template: { spec: { dnsPolicy: null } } } };
 
 /** The path of each resource in the API, with `*` for its namespace; an object; and merge patches of it. */
@@ -80,8 +82,8 @@ const kinds: Readonly<Record<string, readonly [string, object, ...object[]]>> = 
     {},
     { rules: [{ nonResourceURLs: ['/'], verbs: ['get'] }] },
   ],
-  Plain: ['apis/example.com/v1/*/plains', { apiVersion: 'example.com/v1' }, replicas, { status: { ready: true } }],
-  Tracked: ['apis/example.com/v1/*/trackeds', { apiVersion: 'example.com/v1' }, replicas, { status: { ready: true } }],
+  Plain: ['apis/example.com/v1/*/plains', custom, ...customPatches],
+  Tracked: ['apis/example.com/v1/*/trackeds', custom, ...customPatches],
 };
 const ofMetadata = [{ metadata: { labels: { team: 'pay' } } }, { metadata: { annotations: { note: 'hello' } } }];
 
@@ -110,7 +112,9 @@ describe('an edit that bypasses a real API server', function () {
     file = join(temporaryFolder(), 'object');
     for (const kind of ['Plain', 'Tracked']) {
       const plural = `${kind.toLowerCase()}s`;
-      const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+      const open = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
+      const spec = { ...open, properties: { size: { type: 'integer', default: 3 } } };
+      const schema = { openAPIV3Schema: { ...open, properties: { spec } } };
       const subresources = kind === 'Tracked' ? { status: {} } : undefined;
       const versions = [{ name: 'v1', served: true, storage: true, schema, subresources }];
       await plane.api.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {

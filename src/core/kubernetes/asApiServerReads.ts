@@ -1,9 +1,22 @@
+import { withTimeLimit } from './internal/search/textPattern';
 import { asDecoded } from './internal/validation/asDecoded';
-import { type JsonObject, textAt } from './json';
+import { definedVersion, withSchemaDefaults } from './internal/validation/customResource';
+import { type JsonObject, objectAt, textAt } from './json';
 import { findKind } from './schema';
 
-/** Returns a built-in object with the defaults that an API server adds when it reads it. Any other object stays. */
-export function asApiServerReads(object: JsonObject): JsonObject {
-  const type = findKind(textAt(object, 'apiVersion') ?? '', textAt(object, 'kind') ?? '');
+/** Nested defaults of a definition can multiply. Real objects take a few milliseconds. */
+const maxMilliseconds = 2000;
+
+/**
+ * Returns an object with the defaults that an API server adds when it reads it, as far as they are known.
+ * @param definition The CustomResourceDefinition of a custom resource.
+ */
+export function asApiServerReads(object: JsonObject, definition?: JsonObject): JsonObject {
+  const apiVersion = textAt(object, 'apiVersion') ?? '';
+  const version = definition && definedVersion(definition, apiVersion);
+  if (version) {
+    return objectAt(withTimeLimit(() => withSchemaDefaults(version.schema, object), maxMilliseconds) ?? object);
+  }
+  const type = findKind(apiVersion, textAt(object, 'kind') ?? '');
   return type ? asDecoded(type, object) : object;
 }

@@ -132,18 +132,20 @@ export class Generations {
 
   /** The status of a custom resource is desired state too, unless its definition makes it a subresource. */
   private async isCustomChanged(place: StoredPlace, object: JsonObject, stored: JsonObject): Promise<boolean> {
-    if (isDesiredStateChanged(object, stored)) {
-      return true;
-    }
-    if (!differsAt(['status'], object, stored)) {
+    if (!isDesiredStateChanged(object, stored) && !differsAt(['status'], object, stored)) {
       return false;
     }
     const definition = await this.readDefinition(place);
+    const read = asApiServerReads(object, definition);
+    const readBefore = asApiServerReads(stored, definition);
+    if (isDesiredStateChanged(read, readBefore)) {
+      return true;
+    }
     const name = textAt(object, 'apiVersion')?.split('/')[1];
     const version = objectsAt(definition, 'spec', 'versions').find(each => each.name === name);
     // v1beta1, in which definitions are stored, can have the subresources of all versions in `spec`.
     const hasSubresource = [version, definition?.spec].some(each => fieldAt(each, ['subresources', 'status']));
-    return definition !== undefined && !hasSubresource;
+    return definition !== undefined && !hasSubresource && differsAt(['status'], read, readBefore);
   }
 
   private async readDefinition(place: StoredPlace): Promise<JsonObject | undefined> {
