@@ -252,7 +252,6 @@ export const spellings: Readonly<Record<string, Spelling>> = {
     adjust: asWatchOfEtcdctl,
     options: {
       '--prefix': ignore,
-      '--prev-kv': ignore,
       '--progress-notify': refuse('print the progress notifications of a watch. It says when the watch is interrupted'),
       // etcdctl begins at the revision, and `--since` begins after it.
       '--rev=': value => {

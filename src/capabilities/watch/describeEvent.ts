@@ -35,6 +35,8 @@ export interface Write extends Partial<DescribedChange>, WrittenValue {
   readonly revision: bigint;
   /** The id of the lease of the key, in hexadecimal. For a deletion, that of the lease that the key had. */
   readonly lease?: string;
+  /** The value that a put has replaced, if it was asked for. */
+  readonly previous?: WrittenValue;
 }
 
 export interface WriteOptions {
@@ -43,13 +45,14 @@ export interface WriteOptions {
   readonly replayedUpTo: bigint | undefined;
   /** True to add the whole value, and not only its start. */
   readonly hasWholeValues: boolean;
+  readonly hasPreviousValues: boolean;
   readonly includesSecrets: boolean;
 }
 
 /** @throws EtcdscopeError `cancelled`. */
 export async function describeEvent(event: WatchEvent, options: WriteOptions, context: RunContext): Promise<Write> {
   const { type, key, value, previous, version, modRevision: revision } = event;
-  const { etcdPrefixes, replayedUpTo, hasWholeValues, includesSecrets } = options;
+  const { etcdPrefixes, replayedUpTo, hasWholeValues, hasPreviousValues, includesSecrets } = options;
   const now = new Date();
   const isKnown = previous !== undefined || version === 1n;
   const current = type === 'put' ? (value ?? emptyBytes) : undefined;
@@ -62,6 +65,8 @@ export async function describeEvent(event: WatchEvent, options: WriteOptions, co
     replayedUpTo === undefined && recorded !== undefined && recorded < now.getTime() - maxCreationDelay;
   const lease = type === 'put' ? event.lease : previous?.lease;
   const stored = current ?? previous?.value;
+  const isWhole = hasWholeValues || includesSecrets || hasPreviousValues;
+  const replaced = hasPreviousValues && type === 'put' ? previous?.value : undefined;
   return {
     ...(revision > (replayedUpTo ?? 0n) && { time: now.toISOString() }),
     type,
@@ -70,7 +75,8 @@ export async function describeEvent(event: WatchEvent, options: WriteOptions, co
     ...(lease && { lease: formatLeaseId(lease) }),
     ...described,
     ...(isRestored && { origin: { kind: 'unknown' } }),
-    ...(stored && (hasWholeValues || includesSecrets) && (await readValue(key, stored, options, context))),
+    ...(stored && isWhole && (await readValue(key, stored, options, context))),
+    ...(replaced && { previous: await readValue(key, replaced, options, context) }),
   };
 }
 
@@ -92,13 +98,15 @@ async function readValue(
 }
 
 /** Returns what a write has changed, in one line. */
-export function writeWords({ change, kind, lease, value, valueBase64 }: Write): string {
+export function writeWords({ change, kind, lease, value, valueBase64, previous }: Write): string {
   const whole = value ?? valueBase64;
+  const before = previous?.value ?? previous?.valueBase64;
   // The value with its secrets replaces the start of the value without them.
   const shown = change && whole !== undefined && 'text' in change ? { what: change.what } : change;
   return [
     shown && changeWords({ change: shown, kind }),
     whole !== undefined && l10n.t('value: {0}', textLine(whole)),
+    before !== undefined && l10n.t('previous value: {0}', textLine(before)),
     lease && l10n.t('lease {0}', lease),
   ]
     .filter(Boolean)

@@ -41,6 +41,7 @@ const input = inputOf({
     seconds,
   ),
   limit: limitField(),
+  prevKv: { ...field.flag(l10n.t('Also shows the value that each write has replaced.')), isOnlyInTerminal: true },
   includeSecrets: {
     ...field.flag(l10n.t('Shows secret and binary values too. Everyone who can read the output can read them.')),
     revealsSecrets: true,
@@ -88,6 +89,7 @@ async function* watch(
     etcdPrefixes: store.etcdPrefixes,
     replayedUpTo: since === undefined ? undefined : await readRevision(),
     hasWholeValues,
+    hasPreviousValues: input.prevKv === true && !context.conceal,
     includesSecrets: input.includeSecrets === true && !context.conceal,
   };
   const reached = ranges.map(() => since ?? newest);

@@ -46,6 +46,20 @@ describe('the values in `etcdscope watch`', function () {
     assert.ok(lines.every(([time = '']) => Date.parse(time) >= startedAt && Date.parse(time) <= Date.now()));
   });
 
+  it('include the replaced value with --prev-kv, without its secrets', async () => {
+    const key = bytesFromText('/previous/key');
+    const first = `{"password":"hunter2-hunter2","text":"${'word '.repeat(100)}end"}`;
+    const since = String((await store.put(key, bytesFromText(first))).revision);
+    await store.put(key, bytesFromText('second'));
+    const replay = async (...options: readonly string[]) =>
+      (await runCommandLine(watch('/previous/', '--since', since, '--limit', '1', '--prev-kv', ...options))).stdout;
+    assert.equal(JSON.parse(await replay('-o', 'jsonl', '--include-secrets')).previous.value, first);
+    for (const output of [await replay(), await replay('-o', 'jsonl')]) {
+      assert.match(output, /previous.*word word/);
+      assert.doesNotMatch(output, /hunter2/);
+    }
+  });
+
   it('are whole in jsonl, as etcdctl prints them, and earlier writes have no time', async () => {
     const values = [createRoute(1).value.replaceAll('/', '\\/'), '# pool\nmax: 5\nmin: 1\n', 'word '.repeat(500), ''];
     const since = String((await store.put(bytesFromText('/start'), bytesFromText(''))).revision);
