@@ -60,6 +60,10 @@ describe('restoring a prefix', () => {
       const { code, stdout } = await restore(prefix);
       assert.deepEqual([code, await namesBelow(prefix)], [0, restored]);
       assert.equal(/old.*--all-deletions/s.test(stdout), steps.includes('old'));
+      assert.equal(
+        /requests that seem to belong\s+together/.test(stdout.replaceAll(/\s+/g, ' ')),
+        steps.includes('-b'),
+      );
       await restore(prefix);
       assert.equal(await namesBelow(prefix), restored, 'the same command again');
       await restore(prefix, '--all-deletions');

@@ -28,6 +28,8 @@ export interface NewestDeletion {
   readonly newest: readonly LinkedDeletion[];
   /** Only those that somebody can miss. */
   readonly earlier: readonly LinkedDeletion[];
+  /** The number of requests that are taken for one deletion. */
+  readonly requests: number;
 }
 
 export function findNewestDeletion(keys: readonly LinkedDeletion[], etcdPrefixes: EtcdPrefixes): NewestDeletion {
@@ -37,12 +39,14 @@ export function findNewestDeletion(keys: readonly LinkedDeletion[], etcdPrefixes
     etcdPrefixes,
   ).filter(({ isRoutine }) => !isRoutine);
   const steps = joinOverlapping(groups.flatMap(({ cause, keys }) => stepsOf(keys, cause)));
-  const start = steps[countSteps(steps) - 1]?.first ?? 0;
+  const requests = countSteps(steps);
+  const start = steps[requests - 1]?.first ?? 0;
   const isNewest = (key: LinkedDeletion) => start === 0 || (!key.isRemnant && revisionOf(key) >= start);
   const missed = [...groups.flatMap(group => group.keys), ...keys.filter(key => key.isRemnant && !key.isTransient)];
   return {
     newest: keys.filter(key => isNewest(key) || key.isTransient),
     earlier: missed.filter(key => !isNewest(key)),
+    requests,
   };
 }
 

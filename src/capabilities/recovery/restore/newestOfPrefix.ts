@@ -4,6 +4,7 @@ import type { Deletion } from '#core/keyspace/deletedKeys';
 import { keyText } from '#core/keyspace/keyText';
 import { isShortLived } from '#core/kubernetes/registryObjects';
 import { namesOf } from '#report/keyInput';
+import { numberText } from '#report/messageText';
 import { optionName } from '../../commandText';
 import type { Source } from '../../source';
 import { type LinkedDeletion, readLinks } from '../deleted/deletionGroups';
@@ -15,6 +16,8 @@ export interface NewestOfPrefix {
   readonly keys: readonly FoundDeletion[];
   /** The sentence that offers the keys of earlier deletions. */
   readonly offer: string | undefined;
+  /** The sentence that says that several requests are taken for one deletion. */
+  readonly guess?: string | undefined;
 }
 
 /**
@@ -48,12 +51,20 @@ export async function newestOfPrefix(
       }),
     );
   const linked: readonly LinkedDeletion[] = await readLinks(source.wholeReader, [...missing, ...undone], { signal });
-  const { newest, earlier } = findNewestDeletion(linked, etcdPrefixes);
+  const { newest, earlier, requests } = findNewestDeletion(linked, etcdPrefixes);
   const others = earlier.filter(isMissing).sort((a, b) => Number(b.leftRevision - a.leftRevision));
   const offer = l10n.t(
     'Not restored, because they seem to belong to earlier deletions: {0}. To restore them too, use {1}.',
     namesOf(others.map(({ key }) => key)),
     optionName('allDeletions'),
   );
-  return { keys: newest.filter(isMissing), offer: others.length > 0 ? offer : undefined };
+  const guess = l10n.t(
+    'These keys were deleted by {0} requests that seem to belong together. To choose the moment yourself, use --only-deleted with --revision.',
+    numberText(requests),
+  );
+  return {
+    keys: newest.filter(isMissing),
+    offer: others.length > 0 ? offer : undefined,
+    guess: requests > 1 ? guess : undefined,
+  };
 }

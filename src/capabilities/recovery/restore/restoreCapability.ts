@@ -120,6 +120,8 @@ interface ChosenDeletions {
   /** Names the keys that are left out: as a warning, or as an offer if the request has not included them. */
   readonly note?: string;
   readonly offer?: string | undefined;
+  /** See `NewestOfPrefix`. */
+  readonly guess?: string | undefined;
 }
 
 type FoundDifferences = Awaited<ReturnType<typeof findDifferences>>;
@@ -179,7 +181,7 @@ async function planRestore(scope: RestoreScope, input: Input, context: RunContex
     return planOneKey(scope, first, input, context);
   }
   const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes, overwriteLeased, skipValidation };
-  return withCheck(cluster, withOffer(await bulkRestoration(cluster, source, keys, context), offer), wait * 1000);
+  return withCheck(cluster, withOffer(await bulkRestoration(cluster, source, keys, context), found), wait * 1000);
 }
 
 async function findDifferences(
@@ -212,7 +214,7 @@ async function findDifferences(
   } else if (isPrefix && !allDeletions) {
     chosen = await newestOfPrefix(source, found, deleted?.deletions ?? [], context);
   }
-  const { keys: missing, note, offer } = chosen;
+  const { keys: missing, note, offer, guess } = chosen;
   const searchedHistory = isState ? undefined : deleted?.searched;
   const differences = [...(compared?.listed ?? []), ...missing]
     .filter(({ kind }) => !onlyDeleted || kind === 'deleted')
@@ -224,6 +226,7 @@ async function findDifferences(
     searchedHistory,
     note,
     offer,
+    guess,
     unlisted,
     isLimited: (compared ?? deleted)?.isLimited,
   };
@@ -332,13 +335,13 @@ async function openRestoreSource(
   return source;
 }
 
-/** Adds the offer of earlier deletions to a plan. */
-function withOffer(change: KeysRestoration, offer: string | undefined): KeysRestoration {
-  if (offer === undefined) {
+/** Adds to a plan how its deletion was told apart from earlier ones. */
+function withOffer(change: KeysRestoration, { offer, guess }: FoundDifferences): KeysRestoration {
+  const items = [guess, offer].flatMap(sentence => (sentence === undefined ? [] : [[sentence]]));
+  if (items.length === 0) {
     return change;
   }
-  const section = { title: l10n.t('Earlier deletions'), items: [[offer]] };
-  return { ...change, consequences: [...change.consequences, section] };
+  return { ...change, consequences: [...change.consequences, { title: l10n.t('Earlier deletions'), items }] };
 }
 
 /**
