@@ -23,6 +23,7 @@ import { dumpFormats } from '#core/inspection/keyDump';
 import { tryParseJson } from '#core/kubernetes/json';
 import { writeYaml } from '#core/kubernetes/writeYaml';
 import type { Button } from '#report/buttons';
+import { shortened } from '#report/messageText';
 import { verdictsOf } from '#report/reportView';
 import type { Level } from '#report/verdict';
 import { htmlOfReport } from '#report/writers/reportHtml';
@@ -202,7 +203,7 @@ function checkArguments({ input }: AnyCapability, { args }: Command, options: Op
   const positional = Object.values(input.fields).filter(({ isArgument }) => isArgument);
   const takesName = positional.length === 1 && positional[0]?.naming !== undefined;
   const compares = positional[0]?.type === 'source';
-  if (options.prevKv && options.output !== 'table') {
+  if (!('prevKv' in input.fields) && options.prevKv && options.output !== 'table') {
     throw new UsageError('--prev-kv prints text, so it cannot be combined with a different format.');
   }
   if (
@@ -539,7 +540,10 @@ async function recordFailure(
   { outFile, options, session }: Invocation,
 ): Promise<void> {
   if (outFile && !session.options.dryRun) {
-    await replaceOldReport(outFile, capability, options.output ?? '', await session.describeFailure(error));
+    const failure = await session.describeFailure(error);
+    if (await replaceOldReport(outFile, capability, options.output ?? '', failure)) {
+      session.terminal.warn(`Deleted the earlier ${shortened(outFile.path)}, so that it is not taken for the result.`);
+    }
   }
 }
 

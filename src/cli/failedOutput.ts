@@ -17,32 +17,34 @@ import type { Failure } from './session';
 /**
  * Replaces a report with the error, in the format of the report. Deletes a list, because both an error message and an
  * empty file could be taken for its entries. Leaves exports and values alone. Never rejects.
+ * @returns true if it has deleted a file.
  */
 export async function replaceOldReport(
   file: OutputFile,
   { title, streams }: AnyCapability,
   format: string,
   failure: Failure,
-): Promise<void> {
+): Promise<boolean> {
   if (!file.isReport) {
-    return;
+    return false;
   }
   const text = streams?.[format] ? undefined : formatFailure(title, format, failure);
-  try {
-    if (text === undefined) {
-      await remove(file.path);
-    } else {
+  if (text !== undefined) {
+    try {
       await file.write(bytesFromText(text));
+      return false;
+    } catch {
+      // A full disk can still delete a file.
     }
-  } catch {
-    // A full disk can still delete a file. If that fails too, the error of the command matters more.
-    await remove(file.path).catch(() => undefined);
   }
-}
-
-async function remove(path: string): Promise<void> {
-  await checkReplaceable(path);
-  await rm(path, { force: true });
+  try {
+    await checkReplaceable(file.path);
+    await rm(file.path);
+    return true;
+  } catch {
+    // The error of the command matters more.
+    return false;
+  }
 }
 
 /** Returns undefined for a format that has no place for an error. */

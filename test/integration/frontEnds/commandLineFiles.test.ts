@@ -123,6 +123,13 @@ describe('the files of the command line', function () {
     }
   });
 
+  it('are named if a failed list deletes them', async () => {
+    await writeFile(path('names.txt'), '/old\n');
+    const { stderr } = await run('list', '--at', '999999', '-o', 'name', '--out', path('names.txt'));
+    assert.match(stderr, /Deleted the earlier .*names\.txt/);
+    assert.ok(!existsSync(path('names.txt')));
+  });
+
   it('need their original names to be a write-ahead log', async () => {
     const original = join(etcd.members[0]?.dataDirectory ?? '', 'member/wal/0000000000000000-0000000000000000.wal');
     await cp(original, path('renamed/other.wal'));
