@@ -1,6 +1,6 @@
 /** What a source knows about leases of etcd. */
 
-import { EtcdscopeError, throwIfUnanswered } from '#core/base/errors';
+import { EtcdscopeError, throwIfUnanswered, throwIfUnexpected } from '#core/base/errors';
 import { type CallOptions, formatLeaseId } from '#core/base/keyValue';
 import { listLeaseIds, looksRounded, parseDecimalLeaseId } from '#core/base/leaseId';
 import type { Lease } from '#core/etcd/leases';
@@ -22,7 +22,12 @@ export async function findLeaseTimes(
     return new Map(ids.map(id => [id, { remaining: Number(id), granted: Number(id) }]));
   }
   if (source.kind === 'cluster') {
-    return (await source.store.leases.findAll(ids, { signal }).catch(throwIfUnanswered)) ?? new Map();
+    try {
+      return await source.store.leases.findAll(ids, { signal });
+    } catch (error) {
+      throwIfUnexpected(error, 'cancelled');
+      return throwIfUnanswered(error) ?? new Map();
+    }
   }
   const stored = source.kind === 'snapshot' && ids.length > 0 ? await source.file.readLeases({ signal }) : undefined;
   const times = new Map<bigint, LeaseTime>();

@@ -243,7 +243,13 @@ async function namespaceKey(reader: KeyspaceReader, name: string, prefix: string
   return key;
 }
 
-async function readManifests(source: Source, input: ManifestsInput, context: RunContext): Promise<Manifests> {
+/** @param omitsSecrets True if the output has no Secrets, so that it does not lack those that are encrypted. */
+async function readManifests(
+  source: Source,
+  input: ManifestsInput,
+  context: RunContext,
+  omitsSecrets = false,
+): Promise<Manifests> {
   const reader = await readerAt(source.reader, input.at, context);
   await knownRegistries(reader);
   const targets = input.targets ?? [await findTarget(reader, input, context)];
@@ -266,7 +272,11 @@ async function readManifests(source: Source, input: ManifestsInput, context: Run
     targets,
     context,
   );
-  context.completeness?.omit(...lossLines(objects.list.omitted));
+  const lost = new Map(objects.list.omitted);
+  if (omitsSecrets) {
+    lost.set('encrypted', (lost.get('encrypted') ?? 0) - objects.encryptedSecrets);
+  }
+  context.completeness?.omit(...lossLines(lost));
   return { ...objects, source: sourceFacts(source, revision) };
 }
 
@@ -325,11 +335,11 @@ export const manifestsCapability: Capability<'keyspace', ManifestsInput, Manifes
   kindOfStream: () => 'manifests',
   streams: {
     async *yaml(given, input, context) {
-      const { source, list, withoutValue } = await readManifests(given, input, context);
       const hasSecrets = input.includeSecrets === true;
+      const { source, list, encryptedSecrets, withoutValue } = await readManifests(given, input, context, !hasSecrets);
       const omittedSecrets = hasSecrets ? 0 : list.secrets;
-      if (omittedSecrets > 0) {
-        context.warn?.(l10n.t('Not included: Secrets ({0}).', numberText(omittedSecrets)));
+      if (!hasSecrets && omittedSecrets + encryptedSecrets > 0) {
+        context.warn?.(l10n.t('Not included: Secrets ({0}).', numberText(omittedSecrets + encryptedSecrets)));
       }
       if (list.count === omittedSecrets) {
         throw new EtcdscopeError('key.notFound', {

@@ -79,7 +79,9 @@ export function omissionLines(omitted: ReadonlyMap<OmissionReason, number>): rea
 
 /** Like {@link omissionLines}, for the objects that would be needed, but could not be exported. */
 export function lossLines(omitted: ReadonlyMap<OmissionReason, number>): readonly string[] {
-  return omissionLines(new Map([...omitted].filter(([reason]) => !['made', 'finished', 'noObject'].includes(reason))));
+  return omissionLines(
+    new Map([...omitted].filter(([reason, count]) => count > 0 && !['made', 'finished', 'noObject'].includes(reason))),
+  );
 }
 
 function omissionTexts(): Readonly<Record<OmissionReason, (count: string) => string>> {

@@ -11,6 +11,7 @@ import { walkValues } from '#core/keyspace/walkValues';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { ManifestList } from '#core/kubernetes/manifests';
 import { isInNamespace, namespaceOfKey } from '#core/kubernetes/registryObjects';
+import { describeRegistryKey } from '#core/kubernetes/registryPath';
 import type { RunContext } from '../capability';
 import { readShownContent } from '../keyContent';
 
@@ -25,6 +26,8 @@ export type ManifestTarget =
 
 export interface ReadObjects {
   readonly list: ManifestList;
+  /** The number of Secrets among the objects that cannot be decrypted. */
+  readonly encryptedSecrets: number;
   /** The first keys whose values can no longer be read. */
   readonly withoutValue: readonly Uint8Array[];
 }
@@ -40,12 +43,18 @@ export async function collectManifests(
   const pinned = readerAtRevision(current, await currentRevision(current, context));
   const list = new ManifestList();
   const named: Uint8Array[] = [];
+  let encryptedSecrets = 0;
   for (const [index, target] of targets.entries()) {
     // Listed keys have their own revisions.
     const reader = 'keys' in target ? current : pinned;
     for await (const { keyValues, withoutValue, share } of readTarget(reader, target, signal)) {
       for (const keyValue of keyValues) {
-        list.add(keyValue.key, decodeValue(keyValue.key, await readShownContent(keyValue, context)));
+        const { key } = keyValue;
+        const decoded = decodeValue(key, await readShownContent(keyValue, context));
+        list.add(key, decoded);
+        if (decoded.format === 'encrypted' && describeRegistryKey(key, reader.etcdPrefixes)?.resource === 'secrets') {
+          encryptedSecrets++;
+        }
         await yieldIfDue();
         throwIfAborted(signal);
       }
@@ -54,7 +63,7 @@ export async function collectManifests(
       progress?.((index + share) / targets.length);
     }
   }
-  return { list, withoutValue: named };
+  return { list, encryptedSecrets, withoutValue: named };
 }
 
 interface ManifestPage {

@@ -78,7 +78,7 @@ export async function* exportKeys(
     output.add(records.end(gaps));
   } else {
     output.add(gaps.map(gap => `# INCOMPLETE: ${visibleText(gap)}\n`).join(''));
-    output.add(script?.footer ?? '');
+    output.add(script?.formatEnd(gaps.length > 0) ?? '');
   }
   yield* output.end();
 }

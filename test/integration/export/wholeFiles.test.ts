@@ -172,6 +172,20 @@ describe('an exported file', function () {
     assert.match(await readFile(path('part.sh'), 'utf8'), /\/app\/later/);
   });
 
+  it('does not lack an encrypted Secret if it has no Secrets anyway', async () => {
+    const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', namespace: 'shop' } };
+    const encrypted = `k8s:enc:aescbc:v1:one:${'x'.repeat(48)}`;
+    const exportAll = (...options: string[]) => run('manifests', '/registry/', '--out', 'all.yaml', ...options);
+    await put('/registry/configmaps/shop/a', JSON.stringify(object));
+    assert.equal((await exportAll()).code, 0);
+    await put('/registry/secrets/shop/a', encrypted);
+    const { code, stderr } = await exportAll();
+    assert.match(`${code} ${stderr}`, /^0 Not included: Secrets \(1\)/);
+    assert.equal((await exportAll('--include-secrets')).code, 1);
+    await put('/registry/configmaps/shop/b', encrypted);
+    assert.equal((await exportAll()).code, 1);
+  });
+
   it('writes no key if it is a script that is cut off', async function () {
     skipOnWindows(this, 'Windows has no bash');
     const script = (await run('export', '-o', 'script')).stdout;

@@ -32,9 +32,12 @@ is_free() {
 
   constructor(private readonly onGap: ((gap: ExportGap) => void) | undefined) {}
 
-  get footer(): string {
+  formatEnd(isIncomplete: boolean): string {
     const checkLeases = `[ -z "\${failed:-}" ] || { echo 'Some keys were not written: see the errors above.' >&2; exit 1; }\n`;
-    return `}\n${checkLeases}}\n`;
+    const reportGaps = isIncomplete
+      ? `echo 'This script lacks keys: see its comments that begin with INCOMPLETE.' >&2; exit 1\n`
+      : '';
+    return `}\n${checkLeases}${reportGaps}}\n`;
   }
 
   /** Returns the lines for a key. */
