@@ -3,21 +3,13 @@ import { bytesFromText } from '#core/base/bytes';
 import { eventually } from '#test/support/eventually';
 import { type Production, startProduction } from '#test/support/production/startProduction';
 import { busyDeployment, readField, updateField } from '#test/support/production/workload';
+import { chooseInBusyTree } from './support/busyTree';
 import { replaceLine, save, waitForActiveTab, waitForDirty, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';
-import { dialogText, pressDialogButton } from './support/messages';
+import { dialog, dialogText, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';
 import { enterText, pick, quickInput, runCommand } from './support/quickInput';
-import {
-  chooseFromContextMenu,
-  expandRow,
-  goToDirectory,
-  openRow,
-  openViewContainer,
-  treeRow,
-  treeRows,
-  treeTexts,
-} from './support/tree';
+import { expandRow, goToDirectory, openRow, openViewContainer, treeRow, treeRows, treeTexts } from './support/tree';
 
 describe('the main tasks on a Kubernetes that is busy and far away, from an empty window @quick', () => {
   let production: Production;
@@ -92,7 +84,7 @@ describe('the main tasks on a Kubernetes that is busy and far away, from an empt
   it('watches a Deployment while it is edited', async () => {
     const { page } = workbench();
     await goToDirectory(page, '/registry/deployments/shop/');
-    await chooseFromContextMenu(treeRow(page, 'web'), 'Watch…');
+    await chooseInBusyTree(treeRow(page, 'web'), 'Watch…', page.getByRole('tab', { name: /^Watch/ }));
     await panel().locator('.state-live').waitFor();
     await openRow(treeRow(page, 'web'));
     await waitForEditorText(page, 'kind: Deployment');
@@ -110,7 +102,7 @@ describe('the main tasks on a Kubernetes that is busy and far away, from an empt
 
   it('deletes it after a question', async () => {
     const { page } = workbench();
-    await chooseFromContextMenu(treeRow(page, 'web'), 'Delete Key…');
+    await chooseInBusyTree(treeRow(page, 'web'), 'Delete Key…', dialog(page));
     assert.match(await dialogText(page), /\/registry\/deployments\/shop\/web/);
     assert.equal(await storedDeadline(), 777);
     await updateField(production.store, busyDeployment, ['status', 'readyReplicas'], () => 1);
