@@ -189,9 +189,12 @@ describe('keys that go through a file into a second cluster', function () {
     await to.deletePrefix(emptyBytes);
     const { code } = await runExport('script');
     const path = `${dirname(target.binaries.etcdctl)}:${process.env.PATH}`;
-    await promisify(execFile)('bash', [file], {
-      env: { PATH: path, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: target.endpoints.join() },
+    const env = { PATH: path, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: target.endpoints.join() };
+    const { stderr } = await promisify(execFile)('bash', [file], { env }).catch(error => {
+      assert.equal(code, 1, String(error));
+      return error;
     });
+    assert.equal(stderr.includes('This script lacks keys'), code === 1, stderr);
     return judge(false, code === 1);
   }
 
