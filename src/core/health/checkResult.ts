@@ -66,6 +66,8 @@ export interface MemberFinding {
 
 export interface CheckResult<Measures> {
   readonly status: CheckStatus;
+  /** Set if the status is unknown because a limit or the deadline has left keys unread. */
+  readonly isSample?: true;
   /** Absent if nothing could be measured; `problem` then contains the reason. */
   readonly measured?: Measures;
   /** Absent if the check has no numeric limit. */

@@ -45,6 +45,11 @@ export function isThreatToService<Id extends CheckId>({ id, status, measured }: 
   return measured !== undefined && threatensService(measured);
 }
 
+/** Returns true if a result that is unknown has seen enough to end an earlier finding of its check. */
+export function endsFinding<Id extends CheckId>({ id, measured }: CheckOf<Id>): boolean {
+  return measured !== undefined && findCheck(id).endsFinding?.(measured) === true;
+}
+
 /** Compares two checks for sorting, the more urgent one first. */
 export function compareUrgency(a: CheckId, b: CheckId): number {
   const findIndex = (id: CheckId) => checkList.findIndex(({ check }) => check.id === id);

@@ -18,6 +18,7 @@ import { knownFact, mapFact, notAskedFact, settleAsFact } from './fact';
 import type { MemberStanding } from './hashMembers';
 import { findRevisionGap, hashMembers } from './hashMembers';
 import type { HealthFacts } from './healthFacts';
+import { withAllSecrets } from './internal/kubernetes/countSecrets';
 import type { SampledKeyspace, UnsampledKeyspace } from './internal/kubernetes/keyspaceFacts';
 import { sampleKeyspace, withKeyspace } from './internal/kubernetes/keyspaceFacts';
 import type { SamplingOptions } from './internal/kubernetes/sampling';
@@ -29,6 +30,8 @@ import { alarmType } from './statusAlarms';
 export interface CollectFactsOptions {
   /** Takes no sample of the keyspace, so that the facts about it are absent. */
   readonly skipsKeys?: boolean;
+  /** Reads only the first Secrets, for a caller that does not ask whether they are encrypted. */
+  readonly samplesSecrets?: boolean;
   /**
    * Omits the handshakes without a client certificate, which etcd logs as rejected. Only the checks of security require
    * them.
@@ -95,7 +98,7 @@ export async function collectFacts(store: EtcdReader, options: CollectFactsOptio
     const { value: copy, problem } = await copyIfSmall(reader, status.value, asking);
     if (copy) {
       options.onCopy?.(copy);
-      return sampleKeyspace(copy, deadline, signal);
+      return sampleKeyspace(copy, deadline, signal, { isCopy: true });
     }
     // What the member has already sent of the copy would be in the way of the Secrets.
     const separate = problem?.code === 'call.timeout' ? store.memberAccess.openConnection(endpoint) : undefined;
@@ -170,17 +173,38 @@ export async function collectFacts(store: EtcdReader, options: CollectFactsOptio
     compaction: compactionFacts(members, hashes),
   };
   const sampled = await sampling;
-  return sampled ? withKeyspace(facts, sampled, signal) : facts;
+  return sampled ? completeSecrets(await withKeyspace(facts, sampled, signal), store, options) : facts;
+}
+
+/** Milliseconds for the Secrets that did not fit beside the other reads, and their pages in sequence. */
+const maxForAllSecrets = 20_000;
+const roundTripsOfSecrets = 40;
+
+/** Adds the Secrets that a full check has not read yet. @throws {EtcdscopeError} `cancelled`. */
+async function completeSecrets(
+  facts: HealthFacts,
+  store: EtcdReader,
+  { isLight, samplesSecrets, signal }: CollectFactsOptions,
+): Promise<HealthFacts> {
+  if (isLight || samplesSecrets) {
+    return facts;
+  }
+  const started = performance.now();
+  const { memberAccess: access } = store;
+  const deadline = new Deadline(maxForAllSecrets, { link: access.roundTrips, roundTrips: roundTripsOfSecrets });
+  // The store might choose a member that hangs.
+  const { endpoint } = facts.members.find(({ linearizableRead }) => linearizableRead.value !== undefined) ?? {};
+  const reader = endpoint ? access.reader(endpoint, () => ({ timeoutMilliseconds: deadline.left, signal })) : store;
+  const completed = await withAllSecrets(facts, reader, { isOver: () => deadline.hasPassed, signal });
+  return { ...completed, durationMilliseconds: facts.durationMilliseconds + performance.now() - started };
 }
 
 /**
  * Collects the facts that kine has: those of its keys, its history and the size of its database.
  * @throws {EtcdscopeError} `cancelled`, and the error of the first read.
  */
-export async function collectKineFacts(
-  store: EtcdReader,
-  { signal, isLight }: CollectFactsOptions = {},
-): Promise<HealthFacts> {
+export async function collectKineFacts(store: EtcdReader, options: CollectFactsOptions = {}): Promise<HealthFacts> {
+  const { signal, isLight } = options;
   const takenAt = Date.now();
   const started = performance.now();
   const key = bytesFromText('/registry/health');
@@ -215,10 +239,10 @@ export async function collectKineFacts(
       knownFact({ currentRevision, compactRevision: revision > 1n ? revision : 0n }),
     ),
   };
-  return withKeyspace(facts, sampled, signal);
+  return completeSecrets(await withKeyspace(facts, sampled, signal), store, options);
 }
 
-/** Milliseconds. At 250 kB/s, that is enough for all Secrets that are checked, beside the other reads. */
+/** Milliseconds. At 250 kB/s, that is enough for the first Secrets, beside the other reads. */
 const maxTransferOfSecrets = 45_000;
 /** Milliseconds in which a link that is in use delivers something. */
 const minAnswerTime = 1000;

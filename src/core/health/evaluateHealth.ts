@@ -1,7 +1,7 @@
 /** Runs all checks on the collected facts. */
 
 import type { CheckStatus, HealthArea } from './checkResult';
-import { areaOfCheck, findCheck, labelResult } from './checkTraits';
+import { areaOfCheck, endsFinding, findCheck, labelResult } from './checkTraits';
 import { isProblemStatus } from './gradeStatus';
 import type { HealthFacts } from './healthFacts';
 import type { HealthCheck, HealthReport } from './healthReport';
@@ -55,9 +55,19 @@ function isUndecided(finding: HealthCheck, result: HealthCheck | undefined, fact
     );
   }
   const isSilent = result.members?.some(({ memberId, status }) => status === 'unknown' && concerned.includes(memberId));
-  // Webhooks that only the API server can try are unknown for good, although the others were checked.
-  const isAnswered = result.id === 'webhooks' && result.measured?.isWhole;
-  return (result.status === 'unknown' && !isAnswered) || isSilent === true;
+  return (result.status === 'unknown' && !endsFinding(result)) || isSilent === true;
+}
+
+/**
+ * Returns a result as unknown if a member answers, but was left out of a check that proves health. The members that do
+ * not answer are the finding of a different check, and a learner refuses most requests.
+ */
+function requireEveryMember(result: HealthCheck, { members }: HealthFacts): HealthCheck {
+  const voters = members.filter(({ endpoint, isLearner }) => endpoint && !isLearner).map(({ id }) => hex(id));
+  const lacksVoter = result.members?.some(({ memberId, status }) => status === 'unknown' && voters.includes(memberId));
+  return result.status === 'ok' && lacksVoter && findCheck(result.id).provesHealth
+    ? { ...result, status: 'unknown' }
+    : result;
 }
 
 const checksInReportOrder = checkList.toSorted((a, b) => a.position - b.position).map(({ check }) => check);
@@ -79,14 +89,14 @@ export function evaluateHealth(
   const current = checksInReportOrder
     .filter(({ appliesTo }) => appliesTo.includes(server))
     .flatMap(check => labelResult(check, check.evaluate(facts, thresholds)) ?? []);
-  const all = keepFindings(current, facts, earlier);
+  const all = keepFindings(current, facts, earlier).map(result => requireEveryMember(result, facts));
   const ofArea = (area: HealthArea) => all.filter(({ id }) => areaOfCheck(id) === area);
   const results = only ? ofArea(only) : all;
   const areas = only ? [only] : (['operation', 'security'] as const);
   return {
-    verdict: decideVerdict(results),
-    verdicts: Object.fromEntries(areas.map(area => [area, decideVerdict(ofArea(area))])),
-    notChecked: results.filter(lacksProof).map(({ id }) => id),
+    verdict: decideVerdict(results, facts),
+    verdicts: Object.fromEntries(areas.map(area => [area, decideVerdict(ofArea(area), facts)])),
+    notChecked: results.filter(result => lacksProof(result, facts)).map(({ id }) => id),
     counts: countStatuses(results),
     checks: results,
     takenAt: facts.takenAt,
@@ -111,11 +121,13 @@ const failedCalls: readonly unknown[] = [
   'auth.permissionDenied',
 ];
 
-function lacksProof({ id, status, problem }: HealthCheck): boolean {
-  return status === 'unknown' && (findCheck(id).provesHealth || failedCalls.includes(problem?.code));
+function lacksProof({ id, status, problem, isSample }: HealthCheck, { isLight }: HealthFacts): boolean {
+  // A light check claims only that the cluster works. It omits most checks of the keys, and has a sample for the rest.
+  const isCutShort = isSample === true && !isLight;
+  return status === 'unknown' && (findCheck(id).provesHealth || failedCalls.includes(problem?.code) || isCutShort);
 }
 
-function decideVerdict(results: readonly HealthCheck[]): CheckStatus {
+function decideVerdict(results: readonly HealthCheck[], facts: HealthFacts): CheckStatus {
   const problem = (['critical', 'warning'] as const).find(status => results.some(result => result.status === status));
-  return problem ?? (results.some(lacksProof) ? 'unknown' : 'ok');
+  return problem ?? (results.some(result => lacksProof(result, facts)) ? 'unknown' : 'ok');
 }

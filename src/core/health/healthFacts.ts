@@ -5,7 +5,7 @@
 import type { CertificateDetails, PeerCertificate } from '../etcd/certificates';
 import type { Intermediary } from '../etcd/intermediary';
 import type { ClusterMember, MemberStatus } from '../etcd/memberStatus';
-import type { UnavailableApi } from '../kubernetes/apiServices';
+import type { UnavailableApis } from '../kubernetes/apiServices';
 import type { LargestField } from '../kubernetes/largestField';
 import type { Fact } from './fact';
 import type { WebhookFacts } from './internal/kubernetes/deadWebhooks';
@@ -148,6 +148,8 @@ export interface ObjectProblems {
   readonly stuck: readonly BlockedObjects[];
   /** False if some objects are encrypted, or cannot be read by the user. */
   readonly isWhole: boolean;
+  /** Set if a limit has left objects unchecked. */
+  readonly isSample?: true;
 }
 
 export interface QuorumFacts {
@@ -275,8 +277,8 @@ export interface KubernetesFacts {
     readonly count: number;
     readonly sampled: number;
     readonly plaintext: number;
-    /** Set if the time ended before as many were read as usual. */
-    readonly isCutShort?: true;
+    /** The revision at which they were read. Absent if some were not read. */
+    readonly revision?: bigint;
   };
   /**
    * Whether any sampled object is encrypted, of whichever resource. Then the API servers have an
@@ -327,12 +329,12 @@ export interface HealthFacts extends ClusterFacts {
    * Kubernetes cluster that it serves.
    */
   readonly membersWithoutNode?: readonly bigint[];
-  /** Absent if there are none, or if they could not be read. */
-  readonly unavailableApis?: readonly UnavailableApi[];
+  /** Absent without Kubernetes. */
+  readonly unavailableApis?: Fact<UnavailableApis>;
   /** The revision at which the longest-running API server has registered its address; absent if none has. */
   readonly apiServersSince?: bigint;
   /** Absent in a light check. */
-  readonly webhooks?: WebhookFacts;
+  readonly webhooks?: Fact<WebhookFacts>;
   /** The caller adds this, from a search for leftovers. Absent in a light check, and without Kubernetes. */
   readonly objectProblems?: Fact<ObjectProblems>;
   readonly backups?: BackupFacts;

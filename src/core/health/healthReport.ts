@@ -31,7 +31,10 @@ export interface HealthReport {
   readonly verdict: CheckStatus;
   /** The same for each area that was evaluated. */
   readonly verdicts: { readonly [Area in HealthArea]?: CheckStatus };
-  /** The checks without a result that a cluster must pass to be called healthy, and those whose call has failed. */
+  /**
+   * The checks without a result that a cluster must pass to be called healthy, those whose call has failed, and those
+   * that have read only a part of their keys.
+   */
   readonly notChecked: readonly CheckId[];
   readonly counts: Readonly<Record<CheckStatus, number>>;
   /**

@@ -56,7 +56,7 @@ async function factsBelow(
   const sampling = new Sampling(reader, options);
   const [{ directories, isComplete }] = await Promise.all([
     listRegistries(reader, prefixes, options),
-    sampling.checkSecrets(prefixes.map(prefix => bytesFromText(`${prefix}secrets/`))),
+    sampling.checkSecrets(prefixes),
   ]);
   const resources = await sampling.weighAll(directories).catch(error => {
     sampling.wasCutShort = true;

@@ -1,9 +1,8 @@
 import { hexFromBytes, textFromBytes } from '../base/bytes';
-import type { Evaluation } from './checkResult';
 import { grade } from './gradeStatus';
 import type { LargeObject } from './healthFacts';
 import { reported } from './internal/checks/checkTools';
-import { defineCheck } from './internal/checks/defineCheck';
+import { defineKeyCheck, type KeyResult, passedIfSeen } from './internal/checks/defineKeyCheck';
 
 interface LargeObjectsMeasures {
   /** Keys in the store. */
@@ -17,7 +16,7 @@ interface LargeObjectsMeasures {
 }
 
 /** Checks for values, anywhere in the keyspace, that are close to the largest request that etcd accepts. */
-export const largeObjectsCheck = defineCheck({
+export const largeObjectsCheck = defineKeyCheck({
   id: 'largeObjects',
   theme: 'space',
   judgesDatabaseSize: false,
@@ -26,7 +25,8 @@ export const largeObjectsCheck = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
-  evaluate: ({ valueSizes }, thresholds): Evaluation<LargeObjectsMeasures> => {
+  endsFinding: ({ sampled }: LargeObjectsMeasures) => sampled > 0,
+  evaluate: ({ valueSizes }, thresholds): KeyResult<LargeObjectsMeasures> | undefined => {
     if (!valueSizes) {
       return undefined;
     }
@@ -38,7 +38,7 @@ export const largeObjectsCheck = defineCheck({
     const { count, examined: sampled, largest: objects } = value;
     const largest = objects[0]?.size ?? 0;
     return {
-      status: sampled === 0 && count > 0 ? 'unknown' : grade(largest, threshold),
+      ...passedIfSeen(grade(largest, threshold), sampled >= count),
       measured: {
         count,
         sampled,

@@ -1,6 +1,5 @@
-import type { Evaluation } from './checkResult';
 import type { HealthFacts } from './healthFacts';
-import { defineCheck } from './internal/checks/defineCheck';
+import { defineKeyCheck, type KeyResult } from './internal/checks/defineKeyCheck';
 
 /** An API server has a watch for each resource. */
 const minWatchersOfApiServer = 20;
@@ -21,7 +20,7 @@ interface RestoredRevisionMeasures {
  * and a restore begins a new log, so only a restore leaves the revision ahead of the index. A raised revision is also
  * marked as compacted. Once Kubernetes has compacted, only the size of that lead distinguishes the two.
  */
-export const restoredRevisionCheck = defineCheck({
+export const restoredRevisionCheck = defineKeyCheck({
   id: 'restoredRevision',
   theme: 'kubernetes',
   area: 'operation',
@@ -29,7 +28,13 @@ export const restoredRevisionCheck = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
-  evaluate: ({ kubernetes, members, compaction, apiServersSince = 0n }): Evaluation<RestoredRevisionMeasures> => {
+  endsFinding: () => false,
+  evaluate: ({
+    kubernetes,
+    members,
+    compaction,
+    apiServersSince = 0n,
+  }): KeyResult<RestoredRevisionMeasures> | undefined => {
     const revision = findRestoredRevision(members);
     if (!kubernetes || revision === undefined || apiServersSince > revision + revisionsToReconnect) {
       return undefined;

@@ -52,7 +52,7 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
   const encrypted = results.map(result => result.encrypted).filter(({ count }) => count > 0);
   const terminating = results.flatMap(result => result.terminating);
   const reading = unavailableApis(reader, terminating.length > 0 ? registries : [], { signal: options.signal });
-  const unavailable = (await reading.catch(error => throwUnless(error, 'auth.permissionDenied'))) ?? [];
+  const { unavailable = [] } = (await reading.catch(error => throwUnless(error, 'auth.permissionDenied'))) ?? {};
   const explained = new Map<Leftover, Leftover>();
   const found = results.flatMap(result => result.leftovers);
   for (const leftover of [...found, ...terminating.flatMap(({ waiting }) => waiting)]) {

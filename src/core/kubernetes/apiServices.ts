@@ -17,6 +17,12 @@ export interface UnavailableApi {
   readonly reason: string;
 }
 
+export interface UnavailableApis {
+  readonly unavailable: readonly UnavailableApi[];
+  /** False if a limit ended the search. */
+  readonly isWhole: boolean;
+}
+
 /** A cluster has an APIService for each version of each group. Each has less than 3 KB. */
 const maxRead = 1000;
 const maxRegistries = 8;
@@ -32,7 +38,7 @@ export async function unavailableApis(
   reader: { range(request: RangeRequest, options?: CallOptions): Promise<RangeResult> },
   registries: readonly string[],
   options: CallOptions = {},
-): Promise<readonly UnavailableApi[]> {
+): Promise<UnavailableApis> {
   const results = await Promise.all(
     registries
       .slice(0, maxRegistries)
@@ -55,7 +61,8 @@ export async function unavailableApis(
       const reason = textAt(failure, 'reason')?.slice(0, maxCharacters) ?? '';
       return failure ? [{ name: text('metadata', 'name'), service, reason }] : [];
     });
-  return found.slice(0, maxFound);
+  const isWhole = registries.length <= maxRegistries && !results.some(({ more }) => more);
+  return { unavailable: found.slice(0, maxFound), isWhole };
 }
 
 /** Returns true if a message of Kubernetes names the group and version of an API, as in `metrics.k8s.io/v1beta1`. */

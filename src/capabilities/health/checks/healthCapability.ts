@@ -54,6 +54,7 @@ export const healthCapability: Capability<
     const collected = await (store.isKine ? collectKineFacts : collectFacts)(store, {
       signal: context.signal,
       isLight,
+      samplesSecrets: only === 'operation',
       onCopy: copy => {
         reader = { ...copy, etcdPrefixes: source.etcdPrefixes };
       },

@@ -11,6 +11,7 @@ import { countStatuses } from '#core/health/evaluateHealth';
 import { isProblemStatus } from '#core/health/gradeStatus';
 import { sshHosts } from '#report/connectionConfiguration';
 import { firstNames } from '#report/messageText';
+import { sentencesOf, withoutPeriod } from '#report/sentences';
 import { goodIfSeen, joinVerdicts, type Verdict } from '#report/verdict';
 import type { HealthResult } from './healthOutcome';
 import { countsText, verdictReasons } from './healthVerdict';
@@ -67,7 +68,10 @@ export function describeArea(area: HealthArea, result: HealthResult, all: readon
     ? l10n.t('No v3 keys. The v2 API is on and has keys, which etcdscope does not show.')
     : l10n.t('No key was ever written to this cluster. If it should have data, check --data-dir.');
   const skipsNodes = area === 'operation' && !facts.kine && sshHosts(configuration).length > 0 && !nodes?.isComplete;
+  const [unreadSecrets, ...aboutUnread] = describeUnreadSecrets(result, views);
   const detail = presentItems([
+    isProblemStatus(status) && unreadSecrets,
+    ...aboutUnread,
     isNew && emptyText,
     skipsNodes && l10n.t('Not all nodes were examined: Diagnose does that.'),
     names.length > 0 && l10n.t('Not checked: {names}.', { names: firstNames(names, maxNamedChecks) }),
@@ -97,6 +101,9 @@ export function describeArea(area: HealthArea, result: HealthResult, all: readon
       detail,
     };
   }
+  if (unreadSecrets !== undefined) {
+    return { level: 'warning', sentence: labeled(withoutPeriod(unreadSecrets)), detail };
+  }
   return goodIfSeen(
     status === 'ok',
     {
@@ -109,4 +116,18 @@ export function describeArea(area: HealthArea, result: HealthResult, all: readon
       detail,
     },
   );
+}
+
+/** Returns true if the check of encryption has found no plaintext, but has left Secrets unread. */
+export function hasUnreadSecrets({ report }: HealthResult): boolean {
+  return report.checks.some(({ id, isSample }) => id === 'secretsEncryption' && isSample);
+}
+
+/**
+ * Returns the sentences about the Secrets that a full check has left unread. One of them can be in plaintext, so that is
+ * a warning, unlike other checks without a result.
+ */
+function describeUnreadSecrets(result: HealthResult, views: readonly CheckView[]): readonly string[] {
+  const view = views.find(({ id }) => id === 'secretsEncryption');
+  return view && hasUnreadSecrets(result) && !result.facts.isLight ? sentencesOf(view.found) : [];
 }

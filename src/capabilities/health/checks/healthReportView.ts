@@ -21,7 +21,7 @@ import { sentencesOf, withoutPeriod } from '#report/sentences';
 import { dateTimeText } from '#report/timeText';
 import { unconfirmed, type Verdict } from '#report/verdict';
 import { levelOfStatus } from '#report/verdictLevels';
-import { healthHeadlines, singleHeadline } from './healthHeadlines';
+import { hasUnreadSecrets, healthHeadlines, singleHeadline } from './healthHeadlines';
 import {
   type HealthOutcome,
   type HealthResult,
@@ -99,6 +99,9 @@ export function healthPage(outcome: HealthOutcome, options: ReportOptions): Repo
   return {
     ...view,
     verdict: options.outdated ? unconfirmed(verdict) : verdict,
+    ...(hasUnreadSecrets(outcome) && {
+      verdictActions: [{ id: 'auditEncryption', label: l10n.t('Audit Encryption…') }],
+    }),
     sections: view.sections.map(section =>
       section.findings && !section.isFolded ? { ...section, isBrief } : { ...section, isFolded: true },
     ),

@@ -17,6 +17,7 @@ import { problemText } from '#report/errors/problemText';
 import { etcdctlCommand } from '#report/etcdctlCommand';
 import { maxMembers } from '#report/membersView';
 import { ageText } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import { rootOnlyText } from '#report/rootOnlyText';
 import { withoutPeriod } from '#report/sentences';
 import { levelOfStatus, levelRanks } from '#report/verdictLevels';
@@ -123,7 +124,8 @@ function viewOf<Id extends CheckId>(
   const { id, status, measured, members = [], threshold, foundAt } = check;
   const found = measured === undefined ? undefined : text.found(measured, check);
   const reason = explainProblem(check, { facts, wording });
-  const sentence = (status === 'unknown' ? (reason ?? found) : (found ?? reason)) ?? l10n.t('This is unknown.');
+  const seen = check.isSample && found !== undefined ? describeSample(found, text.fullCheck) : found;
+  const sentence = (status === 'unknown' ? (reason ?? seen) : (found ?? reason)) ?? l10n.t('This is unknown.');
   const advice = text.advice(check, cluster);
   return {
     id,
@@ -141,6 +143,13 @@ function viewOf<Id extends CheckId>(
     remedies: advice.remedies ?? text.usualRemedies,
     alert: status === 'warning' || status === 'critical' ? text.alerts[status] : undefined,
   };
+}
+
+/** Adds to the result of a sample how to check everything. */
+function describeSample(found: string, fullCheck: CheckText<CheckId>['fullCheck']): string {
+  return fullCheck
+    ? `${withoutPeriod(found)}. ${l10n.t('To check everything, run {0}.', nameCommand(fullCheck))}`
+    : found;
 }
 
 function limitOf<Id extends CheckId>(

@@ -33,7 +33,7 @@ export async function findObjectProblems(
   if (!kubernetes?.value || quorum?.isProven === false) {
     return undefined;
   }
-  const { resources, prefixes } = kubernetes.value;
+  const { resources, prefixes, hasOtherRegistries } = kubernetes.value;
   if (resources.reduce((sum, { estimatedBytes }) => sum + estimatedBytes, 0) > maxBytes) {
     return notAskedFact('tooManyObjects');
   }
@@ -64,6 +64,7 @@ export async function findObjectProblems(
           ...new Set([...apis.map(({ name }) => name), ...waiting.flatMap(({ cause }) => cause || []), ...finalizers]),
         ].join(', '),
       }));
+    const isSample = !isEachChecked || hasOtherRegistries === true;
     return knownFact({
       undecodable: [...objectsWith('corrupted'), ...objectsWith('versionGone')],
       undecryptable: objectsWith('undecryptable'),
@@ -74,8 +75,9 @@ export async function findObjectProblems(
           ? objectsWith('namespaceGone')
           : [],
       stuck: [...namespaces, ...objectsWith('stuckDeletion')],
+      ...(isSample && { isSample }),
       isWhole:
-        isEachChecked &&
+        !isSample &&
         encrypted.count === 0 &&
         compressed === 0 &&
         objectsWith('undecryptable').length === 0 &&

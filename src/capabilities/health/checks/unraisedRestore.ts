@@ -11,6 +11,6 @@ export async function hasUnraisedRestore(store: EtcdReader, signal: AbortSignal 
   if (findRestoredRevision(members) === undefined) {
     return false;
   }
-  const facts = await collectFacts(store, options);
+  const facts = await collectFacts(store, { ...options, samplesSecrets: true });
   return restoredRevisionCheck.evaluate(facts, defaultThresholds) !== undefined;
 }

@@ -75,14 +75,14 @@ describe('checks of the health report', () => {
     it('differ only at one compact revision', () => {
       assert.equal(statusOf(hashes([1, 5n], [1, 5n], [1, 5n]), 'hashKv'), 'ok');
       assert.equal(statusOf(hashes([1, 5n], [2, 5n], [1, 5n]), 'hashKv'), 'critical');
-      assert.equal(statusOf(hashes([1, 5n], [2, 6n], [1, 5n]), 'hashKv'), 'ok');
+      assert.equal(statusOf(hashes([1, 5n], [2, 6n], [1, 5n]), 'hashKv'), 'unknown');
       assert.equal(statusOf(hashes([1, 5n], [2, 6n], [3, 7n]), 'hashKv'), 'unknown');
       const { compared, hashes: versions } = checkOf(hashes([1, 5n], [2, 6n], [1, 5n]), 'hashKv')?.measured ?? {};
       assert.deepEqual([compared, versions], [2, 1]);
     });
 
-    it('say nothing of members that gave none', () => {
-      assert.equal(statusOf(hashes([1, 5n], [1, 5n], undefined), 'hashKv'), 'ok');
+    it('do not pass while a member that answers gave none', () => {
+      assert.equal(statusOf(hashes([1, 5n], [1, 5n], undefined), 'hashKv'), 'unknown');
       assert.equal(statusOf(hashes([1, 5n], undefined, undefined), 'hashKv'), 'unknown');
       assert.equal(checkOf(hashes([1, 5n]), 'hashKv'), undefined, 'one member has nobody to differ from');
     });

@@ -149,7 +149,7 @@ const rules: readonly Rule[] = [
     facts: value =>
       healthFacts({
         valueSizes: {
-          value: { count: 2, examined: 1, largest: [{ key: bytesFromText('/app/a'), resource: '', size: value }] },
+          value: { count: 2, examined: 2, largest: [{ key: bytesFromText('/app/a'), resource: '', size: value }] },
         },
       }),
     step: 1,

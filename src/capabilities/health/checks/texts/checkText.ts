@@ -81,6 +81,8 @@ export interface CheckText<Id extends CheckId> {
   readonly name: string;
   /** Returns the finding as plain text, which can contain text from the cluster. */
   readonly found: (measured: CheckMeasures[Id], check: CheckOf<Id>) => string;
+  /** The command that reads all keys, for a check that can end with a sample. */
+  readonly fullCheck?: 'audit' | 'leftovers' | 'space';
   /** Returns the details, one line each, if they do not belong to members. */
   readonly items?: (measured: CheckMeasures[Id]) => readonly CheckItem[];
   /** Returns the finding for one member, if its value and details are not clear on their own. */

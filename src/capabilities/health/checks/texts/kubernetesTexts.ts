@@ -19,6 +19,7 @@ export function kubernetesTexts() {
     secretsEncryption: {
       name: l10n.t('Encryption at rest'),
       found: secretsText,
+      fullCheck: 'audit',
       why: l10n.t('Anyone with access to the data directory, a snapshot or a backup can read them.'),
       advice: ({ measured }) => ({
         text: measured?.hasEncrypted
@@ -49,10 +50,14 @@ export function kubernetesTexts() {
     },
     apiServices: {
       name: l10n.t('Aggregated APIs'),
-      found: ({ unavailable: [first, ...others] }) =>
-        others.length === 0
-          ? l10n.t('The APIService {name} is unavailable', { name: nameText(first?.name ?? '') })
-          : l10n.t('{count} APIServices are unavailable', { count: numberText(others.length + 1) }),
+      found: ({ unavailable: [first, ...others] }) => {
+        if (!first) {
+          return l10n.t('There are too many APIServices to check them all.');
+        }
+        return others.length === 0
+          ? l10n.t('The APIService {name} is unavailable', { name: nameText(first.name) })
+          : l10n.t('{count} APIServices are unavailable', { count: numberText(others.length + 1) });
+      },
       items: ({ unavailable }) => unavailable.map(api => ({ name: api.name, text: unavailableApiText(api) })),
       why: l10n.t('While an aggregated API is unavailable, the deletion of a namespace does not end.'),
       // Without the commands: those of a finding are copied together, and these are only for what was uninstalled.
@@ -90,6 +95,7 @@ export function kubernetesTexts() {
     },
     undecodableObjects: {
       name: l10n.t('Stored objects'),
+      fullCheck: 'leftovers',
       found: ({ count, isWhole }) => (count > 0 ? undecodableText(count) : noProblemText(isWhole)),
       items: measured => blockedItems(measured, version => l10n.t('its definition lacks the version {0}', version)),
       why: l10n.t('If the API server cannot read them either, every list that contains them fails.'),
@@ -136,6 +142,7 @@ export function kubernetesTexts() {
     },
     stuckDeletions: {
       name: l10n.t('Deletions'),
+      fullCheck: 'leftovers',
       found: ({ count, isWhole }) =>
         count > 0
           ? counted(count, l10n.t('The deletion of 1 object does not end'), count =>
@@ -172,6 +179,7 @@ export function kubernetesTexts() {
     },
     eventsShare: {
       name: l10n.t('Events'),
+      fullCheck: 'space',
       found: ({ share, count, estimatedBytes }) => {
         if (count === 0) {
           return l10n.t('There are no Events');
@@ -198,6 +206,7 @@ export function kubernetesTexts() {
     },
     largestResource: {
       name: l10n.t('Largest resource or prefix'),
+      fullCheck: 'space',
       found: ({ resource, count, estimatedBytes, share }) => {
         if (count === 0) {
           return l10n.t('There are no objects');
@@ -245,13 +254,13 @@ export function secretsText({
   }
   return sampled === 0
     ? l10n.t('None of the {count} Secrets could be read in time', counts)
-    : l10n.t('At least {sampled} of {count} Secrets are encrypted. The others were not checked', counts);
+    : l10n.t('Only {sampled} of {count} Secrets were checked for encryption', counts);
 }
 
 function noProblemText(isWhole: boolean): string {
   return isWhole
     ? l10n.t('This check found no problem')
-    : l10n.t('No problem in the objects that could be read and decrypted');
+    : l10n.t('Not all objects could be read and decrypted. No problem was found in the others');
 }
 
 function blockedItems(

@@ -169,6 +169,7 @@ export function spaceTexts() {
       alerts: { critical: { outage: l10n.t('NOSPACE alarm') } },
     },
     largeObjects: {
+      fullCheck: 'space',
       name: l10n.t('Large values'),
       found: measured => largestText(measured),
       items: ({ objects }) =>

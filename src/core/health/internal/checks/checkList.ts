@@ -54,7 +54,7 @@ import { versionKnownBad, versionSupported, versionsEqual } from './versions';
  * `position` orders the JSON of a report, which stays the same if the urgency changes. A new check takes the next free
  * number.
  *
- * To add a check, write its rule with `defineCheck`, list it here, and add its record to a file in
+ * To add a check, write its rule with `defineCheck` or `defineKeyCheck`, list it here, and add its record to a file in
  * `capabilities/health/checks/texts`.
  */
 export const checkList = [

@@ -25,6 +25,9 @@ type Area =
       readonly isAboutExposure: boolean;
     };
 
+/** What was read of the keys, which can be a sample. Only the rules of `defineKeyCheck` can judge it. */
+type FactsOfKeys = 'kubernetes' | 'otherPrefixes' | 'valueSizes' | 'objectProblems' | 'webhooks' | 'unavailableApis';
+
 interface Definition<Id extends string, Measures> {
   /** The name of the check in the JSON of a report. */
   readonly id: Id;
@@ -45,16 +48,26 @@ interface Definition<Id extends string, Measures> {
    * health check finds that out anew, and an earlier answer would contradict it.
    */
   readonly isLasting: boolean;
-  readonly evaluate: CheckRule<Measures>;
 }
 
-/**
- * A check without its words, which are in `capabilities/health/checks/texts`. No member is optional, so that none can
- * be forgotten.
- */
-export type Check<Id extends string, Measures> = Definition<Id, Measures> & Theme & Area;
+/** No member is optional, so that none can be forgotten. */
+export type CheckTraits<Id extends string, Measures> = Definition<Id, Measures> & Theme & Area;
+
+/** A check without its words, which are in `capabilities/health/checks/texts`. */
+export type Check<Id extends string, Measures> = CheckTraits<Id, Measures> & {
+  readonly evaluate: CheckRule<Measures>;
+  /**
+   * Returns true if a result ends an earlier finding although it is unknown, because it has looked where that finding
+   * came from. Otherwise, a finding in a large cluster would never end.
+   */
+  readonly endsFinding?: (measured: Measures) => boolean;
+};
 
 /** Returns the check, with the types of its id and its measures inferred. It runs once it is in `checkList`. */
-export function defineCheck<const Id extends string, Measures>(check: Check<Id, Measures>): Check<Id, Measures> {
+export function defineCheck<const Id extends string, Measures>(
+  check: CheckTraits<Id, Measures> & {
+    readonly evaluate: (facts: Omit<HealthFacts, FactsOfKeys>, thresholds: HealthThresholds) => Evaluation<Measures>;
+  },
+): Check<Id, Measures> {
   return check;
 }

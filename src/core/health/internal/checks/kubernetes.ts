@@ -13,12 +13,13 @@ import { spaceUses } from '../../spaceUses';
 import type { HealthThresholds } from '../../thresholds';
 import type { WebhookFacts } from '../kubernetes/deadWebhooks';
 import { allowanceOf, findingOf, reported } from './checkTools';
-import { type CheckRule, defineCheck } from './defineCheck';
+import { defineCheck } from './defineCheck';
+import { defineKeyCheck, type KeyResult, type KeyRule, passedIfSeen } from './defineKeyCheck';
 
-type SecretsEncryptionMeasures = KubernetesFacts['secrets'] &
+type SecretsEncryptionMeasures = Omit<KubernetesFacts['secrets'], 'revision'> &
   Pick<KubernetesFacts, 'hasEncrypted' | 'hasOtherRegistries'>;
 
-export const secretsEncryption = defineCheck({
+export const secretsEncryption = defineKeyCheck({
   id: 'secretsEncryption',
   theme: 'security',
   area: 'security',
@@ -28,16 +29,12 @@ export const secretsEncryption = defineCheck({
   provesHealth: true,
   threatensService: false,
   isLasting: true,
-  evaluate: ({ kubernetes }): Evaluation<SecretsEncryptionMeasures> =>
-    check(kubernetes, undefined, ({ secrets, hasEncrypted, hasOtherRegistries }) => {
-      const { count, sampled, plaintext, isCutShort } = secrets;
-      const measured = { count, sampled, plaintext, hasEncrypted, ...(hasOtherRegistries && { hasOtherRegistries }) };
-      if (plaintext > 0) {
-        return { status: 'critical', measured };
-      }
-      const isUnknown = hasOtherRegistries || isCutShort || (sampled === 0 && count > 0);
-      return { status: isUnknown ? 'unknown' : 'ok', measured };
-    }),
+  endsFinding: () => false,
+  evaluate: ({ kubernetes }): KeyResult<SecretsEncryptionMeasures> | undefined =>
+    check(kubernetes, ({ secrets: { count, sampled, plaintext }, hasEncrypted, hasOtherRegistries }) => ({
+      ...passedIfSeen(plaintext > 0 ? 'critical' : 'ok', sampled >= count && !hasOtherRegistries),
+      measured: { count, sampled, plaintext, hasEncrypted, ...(hasOtherRegistries && { hasOtherRegistries }) },
+    })),
 });
 
 interface EventsShareMeasures {
@@ -50,7 +47,7 @@ interface EventsShareMeasures {
 /**
  * Events are created and deleted by the thousand, which fills the history. Many clusters keep them in a separate etcd.
  */
-export const eventsShare = defineCheck({
+export const eventsShare = defineKeyCheck({
   id: 'eventsShare',
   theme: 'kubernetes',
   area: 'operation',
@@ -58,7 +55,8 @@ export const eventsShare = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
-  evaluate: (facts, thresholds): Evaluation<EventsShareMeasures> =>
+  endsFinding: hasShare,
+  evaluate: (facts, thresholds): KeyResult<EventsShareMeasures> | undefined =>
     checkShare(facts, thresholds, thresholds.eventsShare, ({ resources }) => {
       const events = resources.filter(({ resource }) => resource === 'events' || resource === 'events.events.k8s.io');
       const estimatedBytes = sumOf(events, each => each.estimatedBytes);
@@ -79,7 +77,7 @@ interface LargestResourceMeasures {
 }
 
 /** Of all keys, including those outside Kubernetes. */
-export const largestResource = defineCheck({
+export const largestResource = defineKeyCheck({
   id: 'largestResource',
   theme: 'kubernetes',
   area: 'operation',
@@ -87,7 +85,8 @@ export const largestResource = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
-  evaluate: (facts, thresholds): Evaluation<LargestResourceMeasures> =>
+  endsFinding: hasShare,
+  evaluate: (facts, thresholds): KeyResult<LargestResourceMeasures> | undefined =>
     checkShare(facts, thresholds, thresholds.largestResource, () => {
       const [first] = spaceUses(facts);
       const { name: resource = '', count = 0, estimatedBytes = 0 } = first ?? {};
@@ -126,7 +125,7 @@ interface ApiServicesMeasures {
   readonly unavailable: readonly UnavailableApi[];
 }
 
-export const apiServices = defineCheck({
+export const apiServices = defineKeyCheck({
   id: 'apiServices',
   theme: 'kubernetes',
   area: 'operation',
@@ -134,11 +133,15 @@ export const apiServices = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
-  evaluate: ({ unavailableApis: unavailable }): Evaluation<ApiServicesMeasures> =>
-    unavailable && { status: 'warning', measured: { unavailable } },
+  endsFinding: () => false,
+  evaluate: ({ unavailableApis }): KeyResult<ApiServicesMeasures> | undefined =>
+    check(unavailableApis, ({ unavailable, isWhole }) => {
+      const found = passedIfSeen(unavailable.length > 0 ? 'warning' : 'ok', isWhole);
+      return found.status === 'ok' ? undefined : { ...found, measured: { unavailable } };
+    }),
 });
 
-export const webhooks = defineCheck({
+export const webhooks = defineKeyCheck({
   id: 'webhooks',
   theme: 'kubernetes',
   area: 'operation',
@@ -146,19 +149,26 @@ export const webhooks = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
-  evaluate: ({ webhooks: measured }): Evaluation<WebhookFacts> =>
-    measured && (measured.dead.length + measured.byUrl.length > 0 || !measured.isWhole)
-      ? { status: measured.dead.length > 0 ? 'warning' : 'unknown', measured }
-      : undefined,
+  // Webhooks that only the API server can try are unknown for good, although the others were checked.
+  endsFinding: ({ isWhole }: WebhookFacts) => isWhole,
+  evaluate: ({ webhooks: fact }): KeyResult<WebhookFacts> | undefined =>
+    check(fact, measured => {
+      const { dead, byUrl, isWhole } = measured;
+      if (dead.length + byUrl.length === 0 && isWhole) {
+        return undefined;
+      }
+      return { ...passedIfSeen(dead.length > 0 ? 'warning' : 'unknown', isWhole), measured };
+    }),
 });
 
 interface ObjectMeasures {
   readonly count: number;
   readonly objects: readonly BlockedObjects[];
   readonly isWhole: boolean;
+  readonly isSample?: true;
 }
 
-export const undecodableObjects = defineCheck({
+export const undecodableObjects = defineKeyCheck({
   id: 'undecodableObjects',
   theme: 'kubernetes',
   area: 'operation',
@@ -166,10 +176,11 @@ export const undecodableObjects = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
+  endsFinding: hasLookedAtAll,
   evaluate: checkObjects('undecodable', 'critical'),
 });
 
-export const stuckDeletions = defineCheck({
+export const stuckDeletions = defineKeyCheck({
   id: 'stuckDeletions',
   theme: 'kubernetes',
   area: 'operation',
@@ -177,10 +188,11 @@ export const stuckDeletions = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
+  endsFinding: hasLookedAtAll,
   evaluate: checkObjects('stuck', 'warning'),
 });
 
-export const undecryptableObjects = defineCheck({
+export const undecryptableObjects = defineKeyCheck({
   id: 'undecryptableObjects',
   theme: 'kubernetes',
   area: 'operation',
@@ -188,10 +200,11 @@ export const undecryptableObjects = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
+  endsFinding: hasLookedAtAll,
   evaluate: onlyIfFound(checkObjects('undecryptable', 'critical')),
 });
 
-export const sharedAddresses = defineCheck({
+export const sharedAddresses = defineKeyCheck({
   id: 'sharedAddresses',
   theme: 'kubernetes',
   area: 'operation',
@@ -199,10 +212,11 @@ export const sharedAddresses = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
+  endsFinding: hasLookedAtAll,
   evaluate: onlyIfFound(checkObjects('sharedAddresses', 'warning')),
 });
 
-export const missingNamespaces = defineCheck({
+export const missingNamespaces = defineKeyCheck({
   id: 'missingNamespaces',
   theme: 'kubernetes',
   area: 'operation',
@@ -210,59 +224,86 @@ export const missingNamespaces = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
+  endsFinding: hasLookedAtAll,
   evaluate: onlyIfFound(checkObjects('withoutNamespace', 'warning')),
 });
 
 /** The first two checks already say whether the objects could be read. */
-function onlyIfFound(rule: CheckRule<ObjectMeasures>): CheckRule<ObjectMeasures> {
+function onlyIfFound(rule: KeyRule<ObjectMeasures>): KeyRule<ObjectMeasures> {
   return (facts, thresholds) => {
     const result = rule(facts, thresholds);
     return isProblemStatus(result?.status) ? result : undefined;
   };
 }
 
-function checkObjects(kind: Exclude<keyof ObjectProblems, 'isWhole'>, status: CheckStatus): CheckRule<ObjectMeasures> {
+/** Objects that are encrypted with a key that the user has not given can never be checked. */
+function hasLookedAtAll({ isSample }: ObjectMeasures): boolean {
+  return !isSample;
+}
+
+function checkObjects(
+  kind: Exclude<keyof ObjectProblems, 'isWhole' | 'isSample'>,
+  status: CheckStatus,
+): KeyRule<ObjectMeasures> {
   return ({ objectProblems: fact }) => {
-    if (!fact?.value) {
-      return fact && { status: 'unknown', problem: reported(fact.problem) };
+    if (fact?.problem?.facts.reason === 'tooManyObjects') {
+      return { status: 'unknown', isSample: true, problem: reported(fact.problem) };
     }
-    const { [kind]: objects = [], isWhole } = fact.value;
-    const count = objects.reduce((sum, each) => sum + each.count, 0);
-    return { status: count > 0 ? status : 'ok', measured: { count, objects, isWhole } };
+    return check(fact, ({ [kind]: objects = [], isWhole, isSample }) => {
+      const count = sumOf(objects, each => each.count);
+      const withoutProblem = isWhole ? 'ok' : 'unknown';
+      const measured = { count, objects, isWhole, ...(isSample && { isSample }) };
+      return { ...passedIfSeen(count > 0 ? status : withoutProblem, !isSample), measured };
+    });
   };
 }
 
-function check<Measures>(
-  fact: Fact<KubernetesFacts> | undefined,
-  threshold: CheckLimit | undefined,
-  judge: (facts: KubernetesFacts) => { readonly status: CheckStatus; readonly measured: Measures },
-): Evaluation<Measures> {
+/** Judges a fact. The check does not apply without it, and is unknown if it could not be read. */
+function check<Value, Measures>(
+  fact: Fact<Value> | undefined,
+  judge: (value: Value) => KeyResult<Measures> | undefined,
+): KeyResult<Measures> | undefined {
   if (!fact) {
     return undefined;
   }
-  const judgement = fact.value ? judge(fact.value) : { status: 'unknown' as const, problem: reported(fact.problem) };
-  return { ...judgement, ...(threshold && { threshold }) };
+  return fact.problem ? { status: 'unknown', problem: reported(fact.problem) } : judge(fact.value);
+}
+
+/** Only an estimate finds a large share, so a newer estimate ends that finding. */
+function hasShare({ share }: { readonly share?: number }): boolean {
+  return share !== undefined;
 }
 
 /** Creates a check of a resource's share of the data. If the amount is small, a large share is not a problem. */
-function checkShare<Measures extends { readonly share?: number; readonly estimatedBytes: number }>(
-  { kubernetes, otherPrefixes }: HealthFacts,
-  thresholds: HealthThresholds,
+function checkShare<Measures extends EventsShareMeasures>(
+  facts: HealthFacts,
+  { noticeableSpace }: HealthThresholds,
   threshold: CheckLimit,
   measure: (facts: KubernetesFacts) => Measures,
-): Evaluation<Measures> {
+): KeyResult<Measures> | undefined {
+  const { kubernetes, otherPrefixes } = facts;
   // Without the size of all data, there is no share.
   const fact = kubernetes?.value && otherPrefixes?.problem ? { problem: otherPrefixes.problem } : kubernetes;
-  const found = check(fact, threshold, facts => {
-    const measured = measure(facts);
-    const isNoticeable = grade(measured.estimatedBytes, thresholds.noticeableSpace) !== 'ok';
-    const { share } = measured;
+  const found = check(fact, (value: KubernetesFacts): KeyResult<Measures> => {
+    const measured = measure(value);
+    const { share, count, estimatedBytes } = measured;
+    const isMeasured = [...value.resources, ...(otherPrefixes?.value ?? [])].every(each => each.sampled >= each.count);
+    const isSeen =
+      grade(maxSizeOfData(facts), noticeableSpace) === 'ok' || (value.isComplete && (isMeasured || count === 0));
     if (share === undefined) {
-      return { status: 'unknown', measured };
+      return { ...passedIfSeen('unknown', isSeen), measured };
     }
-    return { status: isNoticeable ? grade(share, threshold) : 'ok', measured };
+    const isNoticeable = grade(estimatedBytes, noticeableSpace) !== 'ok';
+    return { ...passedIfSeen(isNoticeable ? grade(share, threshold) : 'ok', isSeen), measured };
   });
-  return found && { ...found, ...allowanceOf(thresholds.noticeableSpace) };
+  return found && { ...found, threshold, ...allowanceOf(noticeableSpace) };
+}
+
+/** Returns the bytes that all keys and values can have at most. The database contains them, and their history. */
+function maxSizeOfData({ valueSizes, members, kine }: HealthFacts): number {
+  const inUse = members.flatMap(({ status: { value } }) => (value ? [Number(value.databaseSizeInUse)] : []));
+  const ofDatabase = inUse.length > 0 ? Math.max(...inUse) : kine?.databaseSize;
+  return valueSizes?.value?.bytes ?? ofDatabase ?? Number.POSITIVE_INFINITY;
 }
 
 /** Returns nothing if the size of some keys is unknown. */

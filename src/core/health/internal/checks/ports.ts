@@ -5,6 +5,7 @@ import { grade, worstOfStatuses } from '../../gradeStatus';
 import type { GatewayState } from '../../healthFacts';
 import { findingOf } from './checkTools';
 import { defineCheck } from './defineCheck';
+import { defineKeyCheck, type KeyResult, passedIfSeen } from './defineKeyCheck';
 
 const day = 24 * 60 * 60 * 1000;
 
@@ -55,7 +56,7 @@ interface GatewayMeasures {
  * Kubernetes does not use the gateway, and one that is off can be intended if no known client has keys here. Those
  * cases pass with a note.
  */
-export const gateway = defineCheck({
+export const gateway = defineKeyCheck({
   id: 'gateway',
   theme: 'availability',
   area: 'operation',
@@ -63,7 +64,8 @@ export const gateway = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: false,
-  evaluate: ({ members, kubernetes, otherPrefixes }): Evaluation<GatewayMeasures> => {
+  endsFinding: () => false,
+  evaluate: ({ members, kubernetes, otherPrefixes }): KeyResult<GatewayMeasures> | undefined => {
     const state = (['fails', 'off', 'refusesCommonName', 'silent', 'works'] as const).find(each =>
       members.some(member => member.gateway === each),
     );
@@ -77,6 +79,8 @@ export const gateway = defineCheck({
     } else if (state === 'silent') {
       status = 'unknown';
     }
-    return state && { status, measured: { state, names } };
+    // Only the keys show whether a client needs a gateway that is off.
+    const isSeen = state !== 'off' || otherPrefixes?.value !== undefined;
+    return state && { ...passedIfSeen(status, isSeen), measured: { state, names } };
   },
 });

@@ -39,55 +39,60 @@ const directories = [
 /** A cluster can have a thousand definitions of up to a megabyte. */
 const maxBytes = 32 * 1024 * 1024;
 const maxServices = 50;
+const maxRegistries = 8;
 const maxFound = 20;
 const maxCharacters = 253;
 
 /**
  * Returns up to 20 of them. That there are none proves nothing, because a Service with endpoints can fail too.
- * @param registry The prefix of an API server, with a trailing slash.
+ * @param registries The prefixes of the API servers, with a trailing slash.
  * @throws what the reader throws.
  */
 export async function deadWebhooks(
   reader: KeyspaceReader,
-  registry: string,
+  registries: readonly string[],
   options: CallOptions,
 ): Promise<WebhookFacts> {
   const reasons = new Map<string, DeadWebhook['reason'] | undefined>();
   const found: DeadWebhook[] = [];
   const byUrl: string[] = [];
   let hasAllServices = true;
-  const inspectObject = async (resource: string, object: JsonValue | undefined) => {
+  const inspectObject = async (registry: string, resource: string, object: JsonValue | undefined) => {
     const name = textAt(object, 'metadata', 'name')?.slice(0, maxCharacters) ?? '';
     const clients = requiredClients(object);
     if (byUrl.length < maxFound && clients.some(client => textAt(client, 'url'))) {
       byUrl.push(name);
     }
     for (const service of servicesOf(clients)) {
-      if (!reasons.has(service) && reasons.size < maxServices) {
-        reasons.set(service, await whyUnreachable(reader, registry, service, options));
+      const id = registry + service;
+      if (!reasons.has(id) && reasons.size < maxServices) {
+        reasons.set(id, await whyUnreachable(reader, registry, service, options));
       }
-      hasAllServices &&= reasons.has(service);
-      const reason = reasons.get(service);
+      hasAllServices &&= reasons.has(id);
+      const reason = reasons.get(id);
       if (reason) {
         found.push({ resource, name, service, reason });
       }
     }
   };
   let bytes = 0;
-  for (const directory of directories) {
+  const places = registries
+    .slice(0, maxRegistries)
+    .flatMap(registry => directories.map(directory => ({ registry, directory })));
+  for (const { registry, directory } of places) {
     const resource = directory.split('/').at(-1) ?? '';
     for await (const { keyValues } of walkValues(reader, [bytesFromText(`${registry}${directory}/`)], options)) {
       for (const { key, value } of keyValues) {
         await yieldIfDue();
         bytes += value.length;
-        await inspectObject(resource, decodeValue(key, value).object);
+        await inspectObject(registry, resource, decodeValue(key, value).object);
         if (bytes > maxBytes || found.length > maxFound) {
           return { dead: found.slice(0, maxFound), byUrl, isWhole: false };
         }
       }
     }
   }
-  return { dead: found, byUrl, isWhole: hasAllServices };
+  return { dead: found, byUrl, isWhole: hasAllServices && registries.length <= maxRegistries };
 }
 
 function requiredClients(object: JsonValue | undefined): readonly (JsonValue | undefined)[] {

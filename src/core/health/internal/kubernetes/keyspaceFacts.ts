@@ -38,20 +38,26 @@ export interface SampledKeyspace {
 
 export type UnsampledKeyspace = Pick<SampledKeyspace, 'reader'>;
 
+interface KeyspaceOptions extends Pick<SamplingOptions, 'forSecrets'> {
+  /** Of the values to read in search of large ones. */
+  readonly maxBytes?: number;
+  /** True if the reader is a copy in memory. Reading all of it costs the cluster nothing. */
+  readonly isCopy?: boolean;
+}
+
 /**
  * Reads samples of the keyspace within the deadline.
  *
  * @param reader uses a member that is known to answer. The store might choose a different one.
- * @param maxBytes of values to read in search of large ones.
  */
 export async function sampleKeyspace(
   reader: KeyspaceReader,
   deadline: Deadline,
   signal?: AbortSignal,
-  { maxBytes, forSecrets }: Pick<SamplingOptions, 'forSecrets'> & { readonly maxBytes?: number } = {},
+  { maxBytes, forSecrets, isCopy }: KeyspaceOptions = {},
 ): Promise<SampledKeyspace> {
   const enough = deadline.usedShare + (1 - deadline.usedShare) * shareForSampling;
-  const isOver = () => deadline.usedShare > enough;
+  const isOver = () => !isCopy && deadline.usedShare > enough;
   const measuring = settleAsFact(kubernetesFacts(reader, { signal, isOver, forSecrets }));
   const registries = measuring.then(({ value }) => value?.prefixes ?? []);
   const [kubernetes, others, sizes] = await Promise.all([
@@ -84,21 +90,21 @@ export async function withKeyspace(
   }
   const [registry] = kubernetes.value.prefixes;
   const registries = kubernetes.value.prefixes.map(prefix => prefix.slice(0, -1));
-  const [{ value: withoutNode }, compaction, { value: apis = [] }, sizes, webhooks, since] = await Promise.all([
+  const [{ value: withoutNode }, compaction, apis, sizes, webhooks, since] = await Promise.all([
     // Not permitted for every user.
     settleAsFact(membersWithoutNode(reader, known.members, { ...(registry && { registry }), signal })),
     withAge(facts.compaction, reader, kubernetes.value.prefixes, signal),
     settleAsFact(unavailableApis(reader, registries, { signal })),
     withLargestFields(sampled.valueSizes, reader, signal),
-    registry && !known.isLight ? settleAsFact(deadWebhooks(reader, registry, { signal })) : undefined,
+    known.isLight ? undefined : settleAsFact(deadWebhooks(reader, kubernetes.value.prefixes, { signal })),
     settleAsFact(readOldestRegistration(reader, registries, signal)),
   ]);
   return {
     ...facts,
     kubernetes: { value: kubernetes.value },
     ...(withoutNode && { membersWithoutNode: withoutNode }),
-    ...(apis.length > 0 && { unavailableApis: apis }),
-    ...(webhooks?.value && { webhooks: webhooks.value }),
+    unavailableApis: apis,
+    ...(webhooks && { webhooks }),
     ...(since.value && { apiServersSince: since.value }),
     valueSizes: sizes,
     compaction,

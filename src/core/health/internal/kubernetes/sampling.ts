@@ -5,9 +5,9 @@ import { hasCode, throwUnless } from '../../../base/errors';
 import { type KeyRange, prefixRange } from '../../../base/keyRange';
 import type { KeyValue } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
-import { walkValues } from '../../../keyspace/walkValues';
 import { isReadableAtRest } from '../../../kubernetes/atRestLabel';
 import type { KubernetesFacts, LargeObject, ResourceFacts } from '../../healthFacts';
+import { walkSecrets } from './countSecrets';
 import { estimateBytes } from './estimateBytes';
 import { placesBelow } from './kubernetesPlaces';
 
@@ -45,7 +45,7 @@ const fewPlaces = 4;
 const maxSpread = 12;
 /** The limit for all values together. */
 const maxBytes = 32 * 1024 ** 2;
-/** All Secrets are checked up to this size of their keys and values. Beyond it, the first ones and a sample are. */
+/** Of the Secrets that are read before everything else. A full check reads the others at its end. */
 const maxSecretBytes = 4 * 1024 ** 2;
 const maxLargeObjects = 10;
 
@@ -85,7 +85,8 @@ export class Sampling {
   private bytes = 0;
   /** Whether each Secret that was read is plaintext, by its key. */
   private readonly checkedSecrets = new Map<string, boolean>();
-  private secretsEnd: 'complete' | 'size' | 'time' = 'time';
+  /** Undefined unless all Secrets were read. */
+  private secretsRevision: bigint | undefined;
 
   constructor(
     private readonly reader: KeyspaceReader,
@@ -96,40 +97,23 @@ export class Sampling {
     const count = directories.filter(isSecrets).reduce((sum, directory) => sum + directory.count, 0);
     const sampled = this.checkedSecrets.size;
     const plaintext = [...this.checkedSecrets.values()].filter(Boolean).length;
+    const revision = this.secretsRevision;
     // The directories were counted at a different revision.
-    const isWhole = this.secretsEnd === 'complete' || sampled >= count;
-    return {
-      count: isWhole ? sampled : count,
-      sampled,
-      plaintext,
-      ...(!isWhole && this.secretsEnd === 'time' && { isCutShort: true }),
-    };
+    return revision === undefined
+      ? { count: Math.max(count, sampled), sampled, plaintext }
+      : { count: sampled, sampled, plaintext, revision };
   }
 
-  /** Reads all Secrets, up to a limit. A sample of thirty would miss the one in plaintext. */
-  async checkSecrets(prefixes: readonly Uint8Array[]): Promise<void> {
+  /**
+   * Reads all Secrets, up to a limit. A sample of thirty would miss the one in plaintext.
+   * @param registries The prefixes of the API servers, with a trailing slash.
+   */
+  async checkSecrets(registries: readonly string[]): Promise<void> {
     const { signal, forSecrets } = this.options;
-    const { isOver } = forSecrets ?? this.options;
-    let bytes = 0;
-    try {
-      for await (const { keyValues } of walkValues(forSecrets?.reader ?? this.reader, prefixes, {
-        signal,
-        sharesMemory: true,
-        wholePages: true,
-      })) {
-        for (const keyValue of keyValues) {
-          bytes += keyValue.key.length + keyValue.value.length;
-          this.checkSecret(keyValue);
-        }
-        if (bytes > maxSecretBytes || (bytes > 0 && isOver?.())) {
-          this.secretsEnd = bytes > maxSecretBytes ? 'size' : 'time';
-          return;
-        }
-      }
-      this.secretsEnd = 'complete';
-    } catch (error) {
-      throwUnless(error, 'call.timeout');
-    }
+    const limits = { maxBytes: maxSecretBytes, isOver: (forSecrets ?? this.options).isOver, signal };
+    const reader = forSecrets?.reader ?? this.reader;
+    const { revision } = await walkSecrets(reader, registries, limits, secret => this.checkSecret(secret));
+    this.secretsRevision = revision;
   }
 
   private checkSecret({ key, value }: KeyValue): void {

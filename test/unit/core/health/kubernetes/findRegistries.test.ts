@@ -149,7 +149,7 @@ describe('finding the API servers of a store', () => {
       'secrets',
       'services',
     ]);
-    assert.deepEqual(facts.secrets, { count: 2, sampled: 2, plaintext: 2 });
+    assert.deepEqual(facts.secrets, { count: 2, sampled: 2, plaintext: 2, revision: 2n });
     const { largest } = await valueSizes(reader, facts);
     assert.ok(largest.every(({ resource }) => resource !== ''));
   });
@@ -160,7 +160,7 @@ describe('finding the API servers of a store', () => {
     const secrets = many(25, index => `/kubernetes.io/secrets/shop/secret-${index}`);
     const groups = many(1100, index => `/kubernetes.io/a${index}.example.com/widgets/shop/one`);
     const { secrets: found } = (await kubernetesFacts(readerOf(...images, ...secrets, ...groups))) ?? {};
-    assert.deepEqual(found, { count: 25, sampled: 25, plaintext: 25 });
+    assert.deepEqual(found, { count: 25, sampled: 25, plaintext: 25, revision: 2n });
   });
 });
 
