@@ -214,7 +214,7 @@ describe('the live tree', function () {
     assert.ok(source);
     const secrets = new SecretsWatch({
       ...source,
-      lastAudit: () => undefined,
+      lastCheck: () => undefined,
       onReading: each => shown.setSecrets(each),
     });
     shown.disposables.add(secrets).follow(['/registry']);

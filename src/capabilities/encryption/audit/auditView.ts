@@ -71,6 +71,8 @@ export interface SavedVerdict extends Pick<AuditView['verdict'], 'level' | 'sent
   readonly figures?: readonly AuditFigure[] | undefined;
   /** Identifies the EncryptionConfiguration that was compared with. */
   readonly configurationDigest?: string | undefined;
+  /** True if a later reading has shown that it no longer applies. Only a new audit ends that. */
+  readonly isOutdated?: boolean | undefined;
 }
 
 /** The number of objects of a resource that are stored with one provider and key. */

@@ -64,20 +64,28 @@ export function readingOfAudit(audit: CheckedAudit): SecretsReading | undefined 
 function listRegistries({ record, rows }: CheckedAudit): readonly string[] {
   const secrets = rows.filter(({ resource }) => resource === 'secrets');
   const used = record.prefixes.filter(prefix => secrets.some(({ key }) => startsWithBytes(key, prefix)));
-  return used.flatMap(prefix => /^(.*)\/secrets\/$/s.exec(textFromBytes(prefix) ?? '')?.[1] ?? []);
+  // For a wildcard, the prefix is that of the whole API server.
+  return used.flatMap(prefix => textFromBytes(prefix)?.replace(/\/(secrets\/)?$/, '') ?? []);
 }
 
 /**
  * Returns the page of an audit with what is known about the Secrets now.
+ * @param reading Undefined if the Secrets have not been read on this connection.
  * @param audit Undefined for the page of an earlier window.
  */
 export function withCurrentSecrets(
   view: View,
   saved: SavedVerdict,
-  reading: SecretsReading,
+  reading: SecretsReading | undefined,
   audit: CheckedAudit | undefined,
 ): View {
-  const change = findAuditChange(saved, reading);
+  const notice = [l10n.t('The Secrets have changed since this audit. Refresh to audit them again.')];
+  if (!reading || reading.source === 'audit') {
+    return saved.isOutdated ? { ...view, verdict: unconfirmed(view.verdict), notice } : view;
+  }
+  // The Secrets can look as they did at the audit again, while the history keeps what was written in between.
+  const found = findAuditChange(saved, reading);
+  const change = saved.isOutdated && reading.plaintext === 0 ? 'verdict' : found;
   if (change === 'none') {
     return view;
   }
@@ -99,7 +107,7 @@ export function withCurrentSecrets(
     ...view,
     verdict: judgeReading(reading, saved),
     verdictActions: [],
-    notice: [l10n.t('The Secrets have changed since this audit. Refresh to audit them again.')],
+    notice,
     sections: presentItems([
       ...resourceBars({ resources: [{ name: 'secrets', segments: listSegments(reading) }, ...others] }),
       listNewPlaintext(reading, audit),
@@ -111,13 +119,17 @@ export function withCurrentSecrets(
 function judgeReading(reading: SecretsReading, { level, otherProblems }: SavedVerdict): Verdict {
   const { count, sampled } = reading;
   const detail = presentItems([
-    sampled < count && l10n.t('{0} of them were not read.', numberText(count - sampled)),
+    sampled < count && l10n.t('{0} Secrets were not read.', numberText(count - sampled)),
+    reading.plaintext === 0 && l10n.t('Older revisions can still be in plaintext: only a new audit reads them.'),
     otherProblems !== undefined && describeOtherProblems(otherProblems),
   ]).join(' ');
   if (reading.plaintext > 0) {
     return { level: 'bad', sentence: describePlaintext(reading.plaintext, count, 'secrets'), detail };
   }
-  const sentence = l10n.t('No Secret is in plaintext now.');
+  const sentence =
+    sampled < count
+      ? l10n.t('No plaintext was found in the Secrets that were read.')
+      : l10n.t('No Secret is in plaintext now.');
   return unconfirmed({
     level: otherProblems !== undefined && level !== 'good' ? level : 'information',
     sentence,

@@ -18,6 +18,12 @@ export function findAuditChange(
   if (plaintextSecrets === undefined || reading.source === 'audit' || (!reading.isLive && reading.at <= audit.at)) {
     return 'none';
   }
+  if (reading.source === 'watch' && reading.revision < BigInt(revision)) {
+    return 'none';
+  }
+  if (plaintextSecrets === 0 && (reading.plaintextRevision ?? 0n) > BigInt(revision)) {
+    return 'verdict';
+  }
   const audited = figures.filter(([resource]) => resource === 'secrets');
   const isSameCount = reading.count === sumOf(audited, ([, , count]) => count);
   if (isSameCount && reading.modRevision !== undefined && reading.modRevision <= BigInt(revision)) {
@@ -26,6 +32,10 @@ export function findAuditChange(
   const isComplete = reading.sampled === reading.count;
   if (reading.plaintext > plaintextSecrets || (isComplete && reading.plaintext < plaintextSecrets)) {
     return reading.plaintext > 0 && plaintextSecrets > 0 ? 'plaintext' : 'verdict';
+  }
+  if (plaintextSecrets === 0 && !isComplete && (reading.source === 'watch' || !isSameCount)) {
+    // The Secrets that were written since the audit can be the unread ones.
+    return 'verdict';
   }
   const describe = (names: readonly string[]) =>
     [...new Set(names)]

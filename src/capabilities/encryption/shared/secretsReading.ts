@@ -16,12 +16,17 @@ export interface SecretsReading {
   /** The number of Secrets whose values were read. */
   readonly sampled: number;
   readonly plaintext: number;
-  /** The keys of the Secrets in plaintext, as `latin1FromBytes` returns them, sorted. Absent from a health check. */
+  /**
+   * The keys of the Secrets in plaintext, as `latin1FromBytes` returns them, sorted. A health check has them only if it
+   * has read all Secrets and found none.
+   */
   readonly plaintextKeys?: readonly string[];
   /** Only from a watch that has read all values: the number of Secrets for each `atRest` of an `AuditFigure`. */
   readonly byEncryption?: ReadonlyMap<string, number> | undefined;
   /** Only from a watch: the revision of the last write among the Secrets that exist. */
   readonly modRevision?: bigint;
+  /** Only from a watch: the revision of the last write in plaintext, also of a Secret that was replaced or deleted. */
+  readonly plaintextRevision?: bigint;
 }
 
 /** Returns the reading that says more about the present: the newer one, unless it is a sample that proves less. */

@@ -1,6 +1,6 @@
 /** Follows the Secrets of a cluster, and keeps only whether and how each of them is encrypted. */
 
-import { bytesFromText, compareBytes, latin1FromBytes } from '#core/base/bytes';
+import { bytesFromText, compareBytes, latin1FromBytes, startsWithBytes } from '#core/base/bytes';
 import type { Disposable } from '#core/base/disposable';
 import { hasCode } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
@@ -21,8 +21,8 @@ const minPause = 250;
 const pauseFactor = 20;
 
 export interface SecretsWatchOptions extends Pick<LiveRowsOptions<unknown>, 'reader' | 'store'> {
-  /** Returns the last audit, which stands in for the values that have not changed since. */
-  lastAudit(): SecretsReading | undefined;
+  /** Returns the last check that has read all Secrets. It stands in for the values that have not changed since. */
+  lastCheck(): SecretsReading | undefined;
   onReading(reading: SecretsReading): void;
 }
 
@@ -34,6 +34,7 @@ export class SecretsWatch implements Disposable {
   private timer: NodeJS.Timeout | undefined;
   private pause = minPause;
   private revision = 0n;
+  private plaintextRevision = 0n;
   private isDenied = false;
   /** True until all keys of the current registries were read once. */
   private isScopeNew = true;
@@ -49,7 +50,15 @@ export class SecretsWatch implements Disposable {
       summarize: describeEncryption,
       wantsValue: (_key, bytesRead) => bytesRead < maxValueBytes,
     });
-    this.live.onDidChange(() => this.update());
+    this.live.onDidChange(changes => {
+      // A Secret that is deleted before the next reading still leaves its plaintext in the history.
+      for (const { after } of changes) {
+        if (after?.cells === plaintext) {
+          this.plaintextRevision = laterRevision(this.plaintextRevision, after.modRevision);
+        }
+      }
+      this.update();
+    });
   }
 
   /** See `LiveRows`. */
@@ -100,7 +109,7 @@ export class SecretsWatch implements Disposable {
       return;
     }
     this.revision = laterRevision(this.revision, revision);
-    const counted = countSecrets([...rows.values()], this.options.lastAudit());
+    const counted = countSecrets([...rows.values()], this.options.lastCheck());
     const isLive = freshness.kind === 'live' || freshness.kind === 'polled';
     const beyond = isPartial && { count: rows.size + 1, byEncryption: undefined };
     this.options.onReading({
@@ -109,6 +118,7 @@ export class SecretsWatch implements Disposable {
       at: confirmedAt,
       isLive,
       registries: this.registries,
+      plaintextRevision: this.plaintextRevision,
       ...counted,
       ...beyond,
     });
@@ -123,23 +133,25 @@ function describeEncryption({ value, isValueMissing }: KeyValue): Encryption {
   return envelope ? atRestText(envelope) : plaintext;
 }
 
-function countSecrets(rows: readonly LiveRow<Encryption>[], audit: SecretsReading | undefined) {
-  const auditedPlaintext = new Set(audit?.plaintextKeys);
+function countSecrets(rows: readonly LiveRow<Encryption>[], check: SecretsReading | undefined) {
+  const checkedPlaintext = new Set(check?.plaintextKeys);
+  const checkedPrefixes = (check?.registries ?? []).map(registry => bytesFromText(`${registry}/secrets/`));
   const plaintextKeys: string[] = [];
   const byEncryption = new Map<string, number>();
   let modRevision = 0n;
   let read = 0;
   let sampled = 0;
   for (const { key, cells: encryption, ...row } of rows) {
-    const isAudited = row.modRevision <= (audit?.revision ?? 0n);
-    if (isAudited ? auditedPlaintext.has(latin1FromBytes(key)) : encryption === plaintext) {
+    const isChecked =
+      row.modRevision <= (check?.revision ?? 0n) && checkedPrefixes.some(prefix => startsWithBytes(key, prefix));
+    if (isChecked ? checkedPlaintext.has(latin1FromBytes(key)) : encryption === plaintext) {
       plaintextKeys.push(latin1FromBytes(key));
     }
     if (encryption !== undefined) {
       byEncryption.set(encryption, (byEncryption.get(encryption) ?? 0) + 1);
       read++;
     }
-    sampled += Number(isAudited || encryption !== undefined);
+    sampled += Number(isChecked || encryption !== undefined);
     modRevision = laterRevision(modRevision, row.modRevision);
   }
   return {

@@ -82,8 +82,16 @@ export function findSecretsReading(health: HealthOutcome): SecretsReading | unde
     return undefined;
   }
   const { takenAt, members, kubernetes } = health.facts;
-  const { count, sampled, plaintext } = kubernetes.value.secrets;
-  const revision = highestInStatuses(members, ({ header }) => header.revision);
-  const registries = kubernetes.value.prefixes.map(prefix => prefix.slice(0, -1));
-  return { source: 'health', revision, at: takenAt, isLive: false, registries, count, sampled, plaintext };
+  const { count, sampled, plaintext, revision } = kubernetes.value.secrets;
+  return {
+    source: 'health',
+    revision: revision ?? highestInStatuses(members, ({ header }) => header.revision),
+    at: takenAt,
+    isLive: false,
+    registries: kubernetes.value.prefixes.map(prefix => prefix.slice(0, -1)),
+    count,
+    sampled,
+    plaintext,
+    ...(revision !== undefined && plaintext === 0 && { plaintextKeys: [] }),
+  };
 }

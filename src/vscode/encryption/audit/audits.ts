@@ -79,9 +79,11 @@ export class Audits implements Disposable {
     const { answer } = audit;
     const view = audit.view(name);
     const secrets = this.facts.secrets(connectionId);
-    const restored = audit.isRestored ? this.lastVerdict(connectionId) : undefined;
-    const saved = answer ? summarizeAudit(answer.result, answer.report.verdict) : restored;
-    const current = saved && secrets ? withCurrentSecrets(view, saved, secrets, answer?.result) : view;
+    const last = this.lastVerdict(connectionId);
+    const own = answer && summarizeAudit(answer.result, answer.report.verdict);
+    // The saved copy of an audit knows whether a write has outdated it.
+    const saved = audit.isRestored || last?.at === own?.at ? last : own;
+    const current = saved ? withCurrentSecrets(view, saved, secrets, answer?.result) : view;
     if (answer && this.services.connections.find(connectionId)?.state.kind === 'disconnected') {
       const notice = [l10n.t('The connection was closed after this audit.')];
       return { ...current, verdict: unconfirmed(current.verdict), notice };

@@ -34,8 +34,8 @@ interface Entry {
   readonly identity: string;
   readonly members: MemberReadings;
   secrets?: SecretsReading;
-  /** The Secrets as the last audit has read them. */
-  auditedSecrets?: SecretsReading;
+  /** The last audit or health check that knows of every Secret whether it is in plaintext. */
+  checkedSecrets?: SecretsReading;
   registries?: readonly string[];
   health?: HealthOutcome;
   /** The report of the last health check that has reached the cluster. */
@@ -135,8 +135,8 @@ export class FactStore extends DisposableOwner {
     );
   }
 
-  auditedSecrets(connectionId: string): SecretsReading | undefined {
-    return this.entry(connectionId).auditedSecrets;
+  checkedSecrets(connectionId: string): SecretsReading | undefined {
+    return this.entry(connectionId).checkedSecrets;
   }
 
   addSecrets(connectionId: string, reading: SecretsReading): void {
@@ -150,17 +150,25 @@ export class FactStore extends DisposableOwner {
     entry.registries = [...new Set([...this.registries(connectionId), ...reading.registries])];
     const known = entry.secrets?.source === 'watch' && isNarrower(entry.secrets) ? undefined : entry.secrets;
     entry.secrets = chooseReading(known, reading);
-    if (reading.source === 'audit') {
-      entry.auditedSecrets = reading;
+    const isNewest = reading.revision >= (entry.checkedSecrets?.revision ?? 0n);
+    if (reading.source !== 'watch' && reading.plaintextKeys && isNewest) {
+      entry.checkedSecrets = reading;
     }
     const configuration = this.connections.find(connectionId)?.configuration;
     const audit = configuration && this.kept(configuration).encryption;
-    const change = audit && !audit.isOutdated ? findAuditChange(audit, entry.secrets) : 'none';
-    if (configuration && audit && (change === 'plaintext' || change === 'verdict')) {
-      // It is saved, so that the audit does not return with the next window.
-      this.keep(configuration, 'encryption', { ...audit, isOutdated: true }, audit.at);
+    const change = audit ? findAuditChange(audit, entry.secrets) : 'none';
+    if (configuration && (change === 'plaintext' || change === 'verdict')) {
+      this.outdateAudit(configuration);
     }
     this.changes.fire(connectionId);
+  }
+
+  /** The mark is saved, so that the audit does not return with the next window. */
+  private outdateAudit(configuration: ConnectionConfiguration): void {
+    const audit = this.kept(configuration).encryption;
+    if (audit && !audit.isOutdated) {
+      this.keep(configuration, 'encryption', { ...audit, isOutdated: true }, audit.at);
+    }
   }
 
   /** Returns the last health check as it was made, and the last one that has reached the cluster. */
@@ -218,6 +226,10 @@ export class FactStore extends DisposableOwner {
     known?.members.clear();
     const entry = { identity, members: known?.members ?? new MemberReadings() };
     this.entries.set(connectionId, entry);
+    if (known && connection) {
+      // A cluster that was restored can have plaintext again, at revisions below that of the audit.
+      this.outdateAudit(connection.configuration);
+    }
     return entry;
   }
 }

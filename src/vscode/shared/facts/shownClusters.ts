@@ -100,7 +100,7 @@ class FollowedSecrets implements Disposable {
   private readonly watch: SecretsWatch;
   private readonly search = new Poller({ work: signal => this.start(signal), pauseAfter: () => searchPause });
   private isWanted = false;
-  private audit: unknown;
+  private lastCheck: unknown;
   /** Undefined until the first search has ended. */
   private registries: readonly string[] | undefined;
 
@@ -113,7 +113,7 @@ class FollowedSecrets implements Disposable {
     this.watch = new SecretsWatch({
       reader: source.reader,
       store: source.store,
-      lastAudit: () => facts.auditedSecrets(id),
+      lastCheck: () => facts.checkedSecrets(id),
       onReading: reading => facts.addSecrets(id, reading),
     });
   }
@@ -128,15 +128,15 @@ class FollowedSecrets implements Disposable {
     this.isWanted = isWanted;
   }
 
-  /** Includes the API servers that a check has found, and the values that an audit has read. */
+  /** Includes the API servers that a check has found, and the values that it has read. */
   noteChecks(): void {
     const { id } = this.source.configuration;
     if (this.isWanted && this.registries && this.facts.registries(id).some(each => !this.registries?.includes(each))) {
       this.follow(this.registries);
     }
-    const audit = this.facts.auditedSecrets(id);
-    if (audit !== this.audit) {
-      this.audit = audit;
+    const lastCheck = this.facts.checkedSecrets(id);
+    if (lastCheck !== this.lastCheck) {
+      this.lastCheck = lastCheck;
       this.watch.update();
     }
   }
