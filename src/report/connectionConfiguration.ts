@@ -1,4 +1,4 @@
-import type { EncryptionPolicy } from '#core/encryption/encryptionPolicy';
+import type { WrittenPolicy } from '#core/encryption/encryptionPolicy';
 
 export const connectionColors = ['red', 'orange', 'yellow', 'green', 'blue', 'purple'] as const;
 export type ConnectionColor = (typeof connectionColors)[number];
@@ -77,7 +77,7 @@ export interface ConnectionConfiguration {
   /** The paths of unix sockets, by the name of the KMS v2 plugin. */
   readonly kmsPlugins?: Readonly<Record<string, string>>;
   /** Which resources must be encrypted at rest, for the audit. */
-  readonly encryptionPolicy?: EncryptionPolicy;
+  readonly encryptionPolicy?: WrittenPolicy;
   /** Where its backups are kept, and a copy of /etc/kubernetes/pki: an absolute path, or `HOST:/PATH` for ssh. */
   readonly backups?: string;
   readonly backupPki?: string;

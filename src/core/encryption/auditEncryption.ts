@@ -29,6 +29,7 @@ import { countEarlierPlaintext } from './internal/audit/earlierPlaintext';
 import { countLoggedPlaintext } from './internal/audit/loggedPlaintext';
 import { PluginSample } from './internal/audit/pluginSample';
 import { policyResult } from './internal/audit/policy';
+import { findPublishedKeys } from './internal/audit/publishedKeys';
 import { ResourceTally, type TallySettings } from './internal/audit/resourceTally';
 import { findAbsentNames, findUnmatchedNames } from './internal/audit/unmatchedNames';
 import type { KmsDecrypt, KmsKeyId } from './kmsDecrypt';
@@ -176,7 +177,8 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
     const unmatchedNames = await findUnmatchedNames(reader, names, existing, { signal });
     const unmatchedEncrypted = encryptedNames.filter(name => unmatchedNames.has(name));
     const absentNames = await findAbsentNames(reader, unmatchedEncrypted, { signal });
-    return policyResult(policy, { resources, scope, encryptedNames, unmatchedNames, absentNames });
+    const usesPublishedKey = findPublishedKeys(configuration, all).some(({ isInUse }) => isInUse);
+    return policyResult(policy, { resources, scope, encryptedNames, unmatchedNames, absentNames, usesPublishedKey });
   };
   return reportOf(state, resources, {
     tallies: all,

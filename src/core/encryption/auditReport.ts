@@ -262,6 +262,11 @@ export type AuditFindingCode =
    * been rewritten since.
    */
   | 'severalKeyIds'
+  /**
+   * A key that is printed in the documentation of Kubernetes; fact `isInUse`: whether it encrypts an audited object, or
+   * new writes.
+   */
+  | 'publishedKey'
   /** AES-CBC does not detect changed bytes. */
   | 'aescbcUnauthenticated'
   /** AES-GCM with random nonces requires a new key every 200,000 writes. */

@@ -14,6 +14,24 @@ import { groupResourceFrom, isNeverEncrypted } from './encryptionConfiguration';
  */
 export type EncryptionPolicy = Readonly<Record<string, readonly string[]>>;
 
+/** A policy as a user writes it. `"secrets": false` takes away the rule that {@link resolvePolicy} would add. */
+export type WrittenPolicy = Readonly<Record<string, readonly string[] | false>>;
+
+/** Returns true for a rule of a {@link WrittenPolicy}. Only Secrets can be excluded, because only they are implied. */
+export function isPolicyRule(resource: string, rule: unknown): rule is WrittenPolicy[string] {
+  if (rule === false) {
+    return resource === 'secrets';
+  }
+  return Array.isArray(rule) && rule.every(provider => typeof provider === 'string');
+}
+
+/** Returns the rules to judge by. Secrets must be encrypted, whatever else a policy names, unless it excludes them. */
+export function resolvePolicy(written: WrittenPolicy = {}): EncryptionPolicy {
+  const rules = Object.entries(written).flatMap(([name, providers]) => (providers ? [[name, providers] as const] : []));
+  const policy = Object.fromEntries(rules);
+  return written.secrets === false || policyRuleFor('secrets', policy) ? policy : { secrets: [], ...policy };
+}
+
 /**
  * Returns the name of the rule that applies to a resource, in the order in which API servers search an
  * EncryptionConfiguration.

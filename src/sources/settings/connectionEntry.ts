@@ -2,6 +2,7 @@ import { isAbsolute } from 'node:path';
 import { parseMaxAge } from '#capabilities/backups/check/maxAge';
 import { isRecord } from '#core/base/collections';
 import { parseRemotePath } from '#core/base/remotePath';
+import { isPolicyRule } from '#core/encryption/encryptionPolicy';
 import {
   type ConnectionColor,
   type ConnectionConfiguration,
@@ -398,7 +399,7 @@ function parsePolicy(
   }
   return Object.fromEntries(
     Object.entries(value ?? {}).map(([resource, providers]) => {
-      if (Array.isArray(providers) && providers.every(provider => typeof provider === 'string')) {
+      if (isPolicyRule(resource, providers)) {
         return [resource, providers];
       }
       report(`${path}.${resource}`, 'notAList', false);

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
-import type { EncryptionPolicy } from '#core/encryption/encryptionPolicy';
+import { resolvePolicy, type WrittenPolicy } from '#core/encryption/encryptionPolicy';
 import { placeOf } from '#report/connectionConfiguration';
 import { usesTls } from '#sources/settings/endpointInput';
 import type { ProgramTools } from '#sources/tunnels/tunnelPrograms';
@@ -183,7 +183,7 @@ function choicesOf(
       'encryptionPolicy',
       l10n.t('Encryption Policy…'),
       'shield',
-      Object.keys(draft.encryptionPolicy ?? {}).join(', ') || none,
+      draft.encryptionPolicy ? Object.keys(resolvePolicy(draft.encryptionPolicy)).join(', ') : none,
     ),
     separator(l10n.t('View')),
     row('color', l10n.t('Color…'), 'symbol-color', draft.color ?? l10n.t('default')),
@@ -327,12 +327,12 @@ const providers = ['kms v2', 'secretbox', 'aesgcm', 'aescbc'] as const;
  * Asks which resources must be encrypted, and with which providers. Returns an empty policy if no resource is selected,
  * and undefined if the user closes a dialog.
  */
-async function askPolicy(title: string, current: EncryptionPolicy): Promise<EncryptionPolicy | undefined> {
-  const names = Object.keys(current);
+async function askPolicy(title: string, written: WrittenPolicy): Promise<WrittenPolicy | undefined> {
+  const current = resolvePolicy(written);
   const resources = await askResources({
     title,
     placeholder: l10n.t('Choose the resources that must be encrypted at rest'),
-    picked: names.length > 0 ? names : ['secrets'],
+    picked: Object.keys(current),
   });
   if (resources === undefined || resources.length === 0) {
     return resources && {};
@@ -344,5 +344,7 @@ async function askPolicy(title: string, current: EncryptionPolicy): Promise<Encr
   }));
   const placeholder = l10n.t('Choose the permitted providers, or none to permit all');
   const chosen = await pickSeveral(items, { title, placeholder, ignoreFocusOut: true });
-  return chosen && Object.fromEntries(resources.map(resource => [resource, chosen.map(({ label }) => label)]));
+  const rules = chosen && Object.fromEntries(resources.map(resource => [resource, chosen.map(({ label }) => label)]));
+  // The list has no way to exclude Secrets, but it keeps an exclusion from the settings.
+  return rules && written.secrets === false ? { secrets: false, ...rules } : rules;
 }

@@ -31,9 +31,13 @@ describe('the audit in a tab', () => {
     assert.equal(tab.sections.find(({ list }) => list)?.list?.count, 1);
   });
 
-  it('does not miss Secrets if the user has chosen other resources', async () => {
+  it('includes the Secrets if the user has chosen other resources', async () => {
     const { outcome, report } = (await audit({ request: requestFor('configmaps') })).result;
-    assert.deepEqual([outcome, report.policy], [undefined, undefined]);
+    assert.equal(outcome, 'violated');
+    assert.deepEqual(
+      report.policy?.rules.map(({ resource, violations }) => [resource, violations]),
+      [['secrets', 1]],
+    );
   });
 
   it('lists the objects that were read before it was stopped', async () => {

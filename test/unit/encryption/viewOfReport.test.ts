@@ -318,7 +318,7 @@ resources:
       author: 'me',
       previous: { level: 'bad', sentence: 'Worse.', summary: '', at: 0, figures: [['secrets', 'plaintext', 12]] },
     };
-    const audit: AuditedCluster = { record, view, report, rows, omitted: 0 };
+    const audit: AuditedCluster = { record, view, report, rows, omitted: 0, outcome: 'violated' };
     const markdown = markdownOfReport(auditDocument(audit));
     for (const text of [
       csvOfExport(audit),

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { isRecord } from '#core/base/collections';
-import { list, type Shape, type ShapeType, text } from '#core/base/shape';
+import type { Shape, ShapeType } from '#core/base/shape';
 import type { AuditOptions, AuditProgress } from '#core/encryption/auditEncryption';
 import type { AuditReport } from '#core/encryption/auditReport';
 import {
@@ -8,7 +8,13 @@ import {
   type EncryptionConfiguration,
   encryptsResource,
 } from '#core/encryption/encryptionConfiguration';
-import { type EncryptionPolicy, policyRuleFor } from '#core/encryption/encryptionPolicy';
+import {
+  type EncryptionPolicy,
+  isPolicyRule,
+  policyRuleFor,
+  resolvePolicy,
+  type WrittenPolicy,
+} from '#core/encryption/encryptionPolicy';
 import { collectMembers } from '#core/health/collectMembers';
 import { settleAsFact } from '#core/health/fact';
 import { needsSshToItsNode } from '#core/health/quorum';
@@ -25,20 +31,23 @@ import { readConfiguration } from '../shared/readConfiguration';
 import { type AuditedCluster, type AuditOutcome, auditDocument } from './auditDocument';
 import { type AuditedObjects, auditObjects } from './auditObjects';
 import { AuditRows } from './auditRows';
-import { type AuditRequest, auditedReader, defaultPolicy, includeEncryptedResources, planAudit } from './auditScope';
+import { type AuditRequest, auditedReader, includeRequiredResources, planAudit } from './auditScope';
 import type { AuditButton } from './auditTabView';
 import type { AuditView, SavedVerdict } from './auditView';
 import { viewOfReport } from './viewOfReport';
 
 /** The resources that must be encrypted, each with the permitted providers: `{ "secrets": ["kms v2"] }`. */
-const isPolicy: Shape<EncryptionPolicy> = (value): value is EncryptionPolicy =>
-  isRecord(value) && Object.keys(value).length > 0 && Object.values(value).every(list(text(), 100));
+const isPolicy: Shape<WrittenPolicy> = (value): value is WrittenPolicy =>
+  isRecord(value) &&
+  Object.values(value).some(Array.isArray) &&
+  Object.entries(value).every(([resource, rule]) => isPolicyRule(resource, rule));
 
 const input = inputOf({
   policy: field.json(
     l10n.t(
-      'The resources that must be encrypted, each with the permitted providers: {0}. Default: Secrets, with any. What the EncryptionConfiguration encrypts is always included.',
+      'The resources that must be encrypted, each with the permitted providers: {0}. Secrets are included unless it has {1}. What the EncryptionConfiguration encrypts is always included.',
       '{"secrets":["kms v2"]}',
+      '"secrets":false',
     ),
     isPolicy,
   ),
@@ -71,7 +80,7 @@ export type CheckedAudit = AuditedCluster & Pick<AuditedObjects, 'plaintextSecre
 
 export const auditCapability: Capability<'keyspace', AuditInput, CheckedAudit, AuditButton> = {
   title: l10n.t('Audit Encryption at Rest'),
-  description: l10n.t('Checks whether the Kubernetes objects that a policy names are encrypted at rest.'),
+  description: l10n.t('Checks whether Secrets and the Kubernetes objects that a policy names are encrypted at rest.'),
   needs: 'keyspace',
   effect: 'reads',
   input,
@@ -90,14 +99,13 @@ async function audit(source: Source, given: AuditInput, context: RunContext): Pr
   const { copy, previous, tool = 'etcdscope', rows = new AuditRows() } = given;
   const startedAt = new Date();
   const reader = auditedReader(source);
-  const planned = given.request ?? (await planAudit(source, given.policy, given.etcdPrefixes));
+  const policy = resolvePolicy(given.policy ?? encryptionPolicy);
+  const planned = given.request ?? (await planAudit(source, policy, given.etcdPrefixes));
   const { configurationFile: path, logFolder } = planned;
   const configuration = path === undefined ? undefined : await readConfiguration(path, reader);
   // The file can be chosen or edited after the audit was planned.
-  const request = await includeEncryptedResources(reader, planned, configuration);
+  const request = await includeRequiredResources(reader, planned, policy, configuration);
   const { prefixes, registries } = request;
-  // A configuration adds its own rules to any policy, also to an empty one.
-  const policy = given.policy ?? encryptionPolicy ?? defaultPolicy(request) ?? (configuration && {});
   const audited = await auditObjects(copy ?? reader, rows, {
     prefixes,
     registries,
@@ -136,20 +144,21 @@ async function audit(source: Source, given: AuditInput, context: RunContext): Pr
     report,
     rows: rows.all(),
     omitted: rows.omitted,
-    outcome: policy && judgePolicy(report, policy, configuration, isCorruptedSnapshot(source)),
+    outcome: judgePolicy(report, policy, configuration, isCorruptedSnapshot(source)),
     plaintextSecrets,
   };
 }
 
 /** Returns the verdict and the findings, with commands for this source. */
 async function describeAudit(audited: AuditedObjects, source: Source, signal?: AbortSignal): Promise<AuditView> {
-  const { report, isExpected, hasConfiguration } = audited;
+  const { report, isExpected, hasConfiguration, omitsSecrets } = audited;
   const { configuration } = source;
   // Only the commands of this finding name the members.
   const namesMembers = report.findings.some(({ code }) => code === 'earlierPlaintext');
   return viewOfReport(report, {
     isExpected,
     hasConfiguration,
+    omitsSecrets,
     etcdctl: (args, member) => etcdctlCommand(args, configuration, member === undefined ? undefined : [member]),
     members: namesMembers ? await readMemberAddresses(source, signal) : [],
     isFile: configuration.file !== undefined,

@@ -62,8 +62,7 @@ export type AuditOutcome = 'met' | 'violated' | 'violatedEarlier' | 'unproven';
 
 export interface AuditedCluster {
   readonly record: AuditRecord;
-  /** Absent if no policy applies to the audited resources. */
-  readonly outcome?: AuditOutcome | undefined;
+  readonly outcome: AuditOutcome;
   readonly view: AuditView;
   readonly report: AuditReport;
   readonly rows: readonly AuditRow[];
@@ -125,7 +124,7 @@ function auditFacts({ record: { startedAt, endedAt }, report, outcome }: Audited
       ? l10n.t('{0} ms', numberText(milliseconds))
       : l10n.t('{0} s', (milliseconds / 1000).toFixed(1)),
   ];
-  return outcome ? [...facts, outcomeText(outcome, report)] : facts;
+  return [...facts, outcomeText(outcome, report)];
 }
 
 function outcomeText(outcome: AuditOutcome, { unreadable = 0 }: AuditReport): string {

@@ -1,9 +1,10 @@
-import { latin1FromBytes } from '#core/base/bytes';
+import { latin1FromBytes, textFromBytes } from '#core/base/bytes';
 import { type AuditOptions, auditEncryption } from '#core/encryption/auditEncryption';
 import type { AuditedObject, AuditReport } from '#core/encryption/auditReport';
+import { policyRuleFor } from '#core/encryption/encryptionPolicy';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
-import { describeRegistryKey, type EtcdPrefixes, type Registries } from '#core/kubernetes/registryPath';
+import { describeRegistryKey, type Registries } from '#core/kubernetes/registryPath';
 import { atRestText, expectationOf, stateOf } from './atRestState';
 import type { AuditRows } from './auditRows';
 import type { VerdictContext } from './auditVerdict';
@@ -27,10 +28,10 @@ export async function auditObjects(
     readonly registries?: Registries;
   },
 ): Promise<AuditedObjects> {
-  const { prefixes, configuration } = options;
+  const { prefixes, configuration, policy } = options;
   const context = { isExpected: expectationOf(configuration), hasConfiguration: configuration !== undefined };
   const registries = [...(reader.etcdPrefixes ?? []), ...(options.registries?.found ?? [])];
-  const includesSecrets = prefixes.some(prefix => isOfSecrets(prefix, registries));
+  const includesSecrets = prefixes.some(prefix => includesSecretsOf(prefix, registries));
   const plaintextSecrets: string[] = [];
   const report = await auditEncryption(reader, {
     ...options,
@@ -44,7 +45,12 @@ export async function auditObjects(
     },
   });
   rows.markLabelled(unprovenIn(report));
-  return { ...context, report, plaintextSecrets: includesSecrets ? plaintextSecrets.sort() : undefined };
+  return {
+    ...context,
+    report,
+    omitsSecrets: !includesSecrets && policy !== undefined && !policyRuleFor('secrets', policy),
+    plaintextSecrets: includesSecrets ? plaintextSecrets.sort() : undefined,
+  };
 }
 
 /** Returns the KMS providers by resource of which no value could be decrypted, because their plugin did not respond. */
@@ -58,8 +64,10 @@ function unprovenIn({ resources }: AuditReport): ReadonlySet<string> {
   );
 }
 
-function isOfSecrets(keyOrPrefix: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
-  return describeRegistryKey(keyOrPrefix, etcdPrefixes)?.what === 'secret';
+/** Returns true for the prefix of the Secrets, and for that of a whole API server, which a wildcard requires. */
+function includesSecretsOf(prefix: Uint8Array, registries: readonly string[]): boolean {
+  const isWholeRegistry = registries.some(registry => textFromBytes(prefix) === `${registry}/`);
+  return isWholeRegistry || describeRegistryKey(prefix, registries)?.what === 'secret';
 }
 
 function rowOf(object: AuditedObject, context: Parameters<typeof stateOf>[1]): Parameters<AuditRows['add']>[0] {

@@ -2,10 +2,10 @@
 
 import { posix } from 'node:path';
 import { equalBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
 import { wasFullyAudited } from '#core/encryption/auditReport';
 import { type EncryptionConfiguration, listEncryptedNames } from '#core/encryption/encryptionConfiguration';
-import type { EncryptionPolicy } from '#core/encryption/encryptionPolicy';
-import { policyPrefixes } from '#core/encryption/encryptionPolicy';
+import { type EncryptionPolicy, policyPrefixes, policyRuleFor, resolvePolicy } from '#core/encryption/encryptionPolicy';
 import { findRegistries } from '#core/health/findRegistries';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { type Registries, registryPrefixes } from '#core/kubernetes/registryPath';
@@ -19,7 +19,7 @@ export interface AuditRequest {
   readonly registries?: Registries;
   /** Read again for each run and not cached, because it contains keys. */
   readonly configurationFile?: string;
-  /** If true, every object is decrypted instead of a sample. */
+  /** If true, a KMS plugin decrypts every object instead of a sample. */
   readonly decryptsAll?: boolean;
   /** If true, reads a snapshot that is saved for the audit, which shows free pages too. */
   readonly includesFiles?: boolean;
@@ -27,15 +27,13 @@ export interface AuditRequest {
   readonly logFolder?: string;
 }
 
-const secretsPolicy: EncryptionPolicy = { secrets: [] };
-
 /** Returns the store of a live cluster, because only that can search its older revisions. */
 export function auditedReader(source: Source): KeyspaceReader {
   return currentStore(source) ?? source.reader;
 }
 
 /**
- * Returns the audit of the resources of a policy; by default, of the Secrets and of the policy of the connection.
+ * Returns the audit of the resources of a policy; by default, of that of the connection.
  * @param etcdPrefixes Those of the API servers. Without them, they are searched for.
  * @throws any error of the source.
  */
@@ -47,34 +45,33 @@ export async function planAudit(
   const { id, encryptionPolicy, encryptionConfigurationFile } = source.configuration;
   const reader = auditedReader(source);
   const candidates = etcdPrefixes ? registriesFrom(etcdPrefixes) : await findRegistries(reader);
-  const scope = await policyPrefixes(reader, policy ?? { ...secretsPolicy, ...encryptionPolicy }, candidates);
+  const scope = await policyPrefixes(reader, policy ?? resolvePolicy(encryptionPolicy), candidates);
   return { connectionId: id, configurationFile: encryptionConfigurationFile, ...scope };
 }
 
 /**
- * Returns a request that also reads everything that a configuration encrypts.
+ * Returns a request that also reads the Secrets if the policy covers them, and everything that a configuration encrypts.
  * @throws any error of the reader.
  */
-export async function includeEncryptedResources(
+export async function includeRequiredResources(
   reader: KeyspaceReader,
   request: AuditRequest,
+  policy: EncryptionPolicy,
   configuration: EncryptionConfiguration | undefined,
 ): Promise<AuditRequest> {
   const { prefixes, registries = { found: registryPrefixes, isComplete: true } } = request;
   const scope = { prefixes, registries: new Set(registries.found), isComplete: true };
-  const missing = listEncryptedNames(configuration).filter(name => !wasFullyAudited(name, scope));
+  const required = presentItems([
+    policyRuleFor('secrets', policy) !== undefined && 'secrets',
+    ...listEncryptedNames(configuration),
+  ]);
+  const missing = required.filter(name => !wasFullyAudited(name, scope));
   if (missing.length === 0) {
     return request;
   }
   const needed = await policyPrefixes(reader, Object.fromEntries(missing.map(name => [name, []])), registries);
   const added = needed.prefixes.filter(prefix => !prefixes.some(each => equalBytes(each, prefix)));
   return { ...request, prefixes: [...prefixes, ...added], registries: needed.registries };
-}
-
-/** Returns the policy for a connection that has none. It does not apply if the user has chosen other resources. */
-export function defaultPolicy({ prefixes, registries }: AuditRequest): EncryptionPolicy | undefined {
-  const scope = { prefixes, registries: new Set(registries?.found ?? registryPrefixes), isComplete: true };
-  return scope.registries.size === 0 || wasFullyAudited('secrets', scope) ? secretsPolicy : undefined;
 }
 
 /** Cleans the prefixes as API servers do (k8s.io/apiserver, pkg/storage/etcd3/store.go). */

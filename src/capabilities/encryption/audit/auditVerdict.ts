@@ -16,6 +16,8 @@ import type { AuditView, FindingAction } from './auditView';
 export interface VerdictContext {
   readonly hasConfiguration: boolean;
   readonly isExpected: IsExpected;
+  /** True if the policy has excluded the Secrets, and they were not read. */
+  readonly omitsSecrets?: boolean;
 }
 
 /** The most severe result, as a sentence and as a short text for the status bar. */
@@ -39,7 +41,11 @@ export function verdictText(report: AuditReport, context: VerdictContext): Audit
   const proof = proofOf(report);
   const { sentence, summary } = headlineOf(report, proof, context);
   const wording = {
-    sentence: [sentence, ...describeUncheckedRules(report)].join(' '),
+    sentence: presentItems([
+      sentence,
+      ...describeUncheckedRules(report),
+      context.omitsSecrets && l10n.t('Secrets were not audited, because the policy excludes them.'),
+    ]).join(' '),
     summary,
     detail: presentItems([
       report.policy?.isMet && !report.earlier?.resources.length && l10n.t('The policy is met.'),
@@ -123,6 +129,18 @@ function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExp
       sentence:
         others.length === 0 ? sentence : `${sentence} ${l10n.t('Other resources have {0} in plaintext.', inOthers)}`,
       summary: l10n.t('{objects} in plaintext', { objects: countText(count, resource) }),
+    };
+  }
+  const published = findings.find(({ code, severity }) => code === 'publishedKey' && severity === 'critical');
+  if (published) {
+    return {
+      sentence: l10n.t(
+        'Anyone can decrypt what the key {key} encrypts: it is printed in the documentation of Kubernetes.',
+        {
+          key: shortened(published.keyName ?? ''),
+        },
+      ),
+      summary: l10n.t('key is publicly known'),
     };
   }
   const violated = report.policy?.rules.find(({ violations }) => violations > 0);

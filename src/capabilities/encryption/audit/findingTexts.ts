@@ -430,6 +430,17 @@ function texts(): Texts {
         'AES-GCM with random nonces requires a new key every 200,000 writes. Automate the rotation, or use secretbox or KMS v2.',
       ),
     }),
+    publishedKey: ({ provider, key, fact }) => ({
+      title: l10n.t('The key {key} of {provider} is publicly known', { key, provider }),
+      explanation:
+        fact('isInUse') === 'true'
+          ? l10n.t(
+              'It is an example from the documentation of Kubernetes, so anyone with a backup or the data directory can read the objects. Rotate to a new random key, and then change the credentials that they contain.',
+            )
+          : l10n.t(
+              'It is an example from the documentation of Kubernetes. No audited object uses it now, but anyone can read the older revisions and backups that it has encrypted. Change the credentials in those, and remove the key when no resource needs it.',
+            ),
+    }),
     shortKey: ({ provider, key, fact }) => ({
       title: l10n.t('The key {key} of {provider} has {bits} bits', { key, provider, bits: fact('bits') }),
       explanation: l10n.t('Use 256 bits for the next key.'),

@@ -4,7 +4,7 @@ import { type AuditRequest, auditedReader } from '#capabilities/encryption/index
 import { equalBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { type AuditableResource, findResources, secretsPrefixes } from '#core/encryption/auditableResources';
-import { policyPrefixes, policyRuleFor } from '#core/encryption/encryptionPolicy';
+import { policyPrefixes, policyRuleFor, resolvePolicy } from '#core/encryption/encryptionPolicy';
 import { findRegistries } from '#core/health/findRegistries';
 import { type Registries, registryPrefixes } from '#core/kubernetes/registryPath';
 import { numberText, shortened } from '#report/messageText';
@@ -24,33 +24,44 @@ export async function chooseResources(
 ): Promise<AuditRequest | undefined> {
   let registries: Registries = { found: [], isComplete: false };
   let ofPolicy: readonly string[] = [];
-  const policy = connections.find(request.connectionId)?.configuration.encryptionPolicy ?? {};
+  const policy = resolvePolicy(connections.find(request.connectionId)?.configuration.encryptionPolicy);
+  const coversSecrets = policyRuleFor('secrets', policy) !== undefined;
   const isChosen = (item: ResourceItem) =>
     policyRuleFor(item.label, policy) !== undefined ||
     item.prefixes.some(prefix => request.prefixes.some(wanted => equalBytes(wanted, prefix)));
   const listItems = async () => {
     const reader = auditedReader(await auditedSource(connections, request.connectionId));
     registries = await findRegistries(reader);
-    const items = itemsOf((await findResources(reader, registries)).resources, registries.found);
+    const all = itemsOf((await findResources(reader, registries)).resources, registries.found);
+    const items = all.filter(({ label }) => !coversSecrets || label !== 'secrets');
     ofPolicy = items.filter(isResource).flatMap(({ label }) => (policyRuleFor(label, policy) ? [label] : []));
     return items.map(item => (isResource(item) ? { ...item, picked: isChosen(item) } : item));
   };
   const chosen = await pickSeveral(listItems(), {
     title: l10n.t('Audit Encryption at Rest'),
-    placeholder:
-      request.configurationFile === undefined
-        ? l10n.t('Choose the resources to audit')
-        : l10n.t('Choose the resources to audit in addition to those that the EncryptionConfiguration encrypts'),
+    placeholder: describeChoice(coversSecrets, request),
     ignoreFocusOut: true,
   });
-  const names = chosen?.map(({ label }) => label) ?? [];
-  const prefixes = chosen?.filter(isResource).flatMap(item => item.prefixes) ?? [];
+  if (!chosen) {
+    return undefined;
+  }
+  const names = chosen.map(({ label }) => label);
+  const prefixes = chosen.filter(isResource).flatMap(item => item.prefixes);
   if (ofPolicy.length > 0 && ofPolicy.every(name => names.includes(name))) {
     const reader = auditedReader(await auditedSource(connections, request.connectionId));
     const needed = (await policyPrefixes(reader, policy, registries)).prefixes;
     prefixes.push(...needed.filter(prefix => !prefixes.some(each => equalBytes(each, prefix))));
   }
-  return prefixes.length === 0 ? undefined : { ...request, prefixes, registries };
+  return prefixes.length === 0 && !coversSecrets ? undefined : { ...request, prefixes, registries };
+}
+
+function describeChoice(coversSecrets: boolean, { configurationFile }: AuditRequest): string {
+  if (configurationFile !== undefined) {
+    return l10n.t('Choose the resources to audit in addition to those that the EncryptionConfiguration encrypts');
+  }
+  return coversSecrets
+    ? l10n.t('Choose the resources to audit in addition to the Secrets')
+    : l10n.t('Choose the resources to audit');
 }
 
 /** Returns the items of the list: Secrets first, then resources that often contain secrets, then all others. */

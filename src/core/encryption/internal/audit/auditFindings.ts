@@ -22,6 +22,7 @@ import { candidateId } from '../../keyCandidates';
 import { findLocalProvider } from '../../localProviders';
 import type { ClassTally } from './classTally';
 import type { LoggedPlaintext } from './loggedPlaintext';
+import { findPublishedKeys } from './publishedKeys';
 import type { ExampleKind, ResourceTally } from './resourceTally';
 
 export interface Audited {
@@ -60,6 +61,7 @@ export function findingsOf(audited: Audited): readonly AuditFinding[] {
   const questions = [
     incompleteSource,
     otherRegistries,
+    publishedKeys,
     policyFindings,
     unreadableObjects,
     missingKeys,
@@ -86,6 +88,16 @@ function incompleteSource({ isIncomplete }: Audited): readonly AuditFinding[] {
 
 function otherRegistries({ hasOtherRegistries }: Audited): readonly AuditFinding[] {
   return hasOtherRegistries ? [{ code: 'otherRegistries', severity: 'warning', examples: [] }] : [];
+}
+
+function publishedKeys({ configuration, tallies }: Audited): readonly AuditFinding[] {
+  return findPublishedKeys(configuration, tallies).map(({ isInUse, ...key }) => ({
+    code: 'publishedKey',
+    severity: isInUse ? 'critical' : 'warning',
+    ...key,
+    facts: { isInUse },
+    examples: [],
+  }));
 }
 
 function policyFindings({ policy, scope }: Audited): readonly AuditFinding[] {

@@ -7,11 +7,12 @@ import { type Candidate, candidatesFor, type ResourceKeys } from '../../keyCandi
 import type { ReadEnvelope } from '../../parseAtRest';
 import type { OpenResult } from '../envelope/ciphers';
 
-/** How many values to decrypt to verify the keys: the first ones of each resource, provider and key; all; or none. */
+/**
+ * How many values to decrypt to verify the keys. `sample` limits only the calls of a KMS plugin: with a local key, a value
+ * takes about 10 microseconds.
+ */
 export type Verification = 'sample' | 'all' | 'none';
 
-/** Values per resource and key. Each takes about 10 microseconds, so this covers most clusters completely. */
-const sampled = 5000;
 const maxKeyIds = 100;
 
 interface KeyIdCount {
@@ -52,8 +53,6 @@ export class ClassTally {
   );
   /** The keys of the configuration that can have encrypted such a value. */
   readonly candidates: readonly Candidate[];
-  private tried = 0;
-  private failed = 0;
 
   /**
    * @param currentKeyId The ID of the key with which the plugin of these values currently encrypts, if it reported one.
@@ -147,15 +146,11 @@ export class ClassTally {
       }
       return { ...age, unreadable: opened.failure === 'refused' ? 'refused' : 'wrongKey' };
     }
-    // After the first failure in a class, every further value is decrypted.
-    const isTried = verify === 'all' || (verify === 'sample' && (this.tried < sampled || this.failed > 0));
-    if (!isTried || this.candidates.some(({ kind }) => kind === 'kms')) {
+    if (verify === 'none' || this.candidates.some(({ kind }) => kind === 'kms')) {
       return age;
     }
-    this.tried++;
     const plaintext = this.open(key, value);
     this.verified += plaintext ? 1 : 0;
-    this.failed += plaintext ? 0 : 1;
     return plaintext ? { ...age, plaintext } : { ...age, unreadable: 'wrongKey' };
   }
 

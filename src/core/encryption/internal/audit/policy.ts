@@ -18,6 +18,8 @@ export interface PolicyFacts {
   readonly unmatchedNames: ReadonlySet<string>;
   /** Those of the configuration whose whole API group is absent from the cluster. */
   readonly absentNames: ReadonlySet<string>;
+  /** True if a key that anyone can have is in use. What it encrypts is as good as plaintext. */
+  readonly usesPublishedKey: boolean;
 }
 
 /**
@@ -38,7 +40,7 @@ export function policyResult(policy: EncryptionPolicy, facts: PolicyFacts): Poli
     return { ...checkRule(name, [], own, facts), isFromConfiguration: true };
   });
   const rules = [...ofPolicy, ...ofConfiguration];
-  const isViolated = rules.some(({ violations }) => violations > 0);
+  const isViolated = facts.usesPublishedKey || rules.some(({ violations }) => violations > 0);
   // Several clusters can share a configuration, which then names resources that only some of them have.
   const required = [...ofPolicy, ...ofConfiguration.filter(({ resource }) => !facts.absentNames.has(resource))];
   const isProven = required.length > 0 && required.every(({ isComplete, unproven }) => isComplete && unproven === 0);
