@@ -19,6 +19,7 @@ import type { OutputKind } from './outputFile';
 import type { Named, NameOptions } from './search/shared/resolveName';
 import type { ClusterSource, FileSource, SnapshotSource, Source, SurvivingFiles } from './source';
 import type { SourceGap } from './sourceGaps';
+import type { UnnamedFieldNotes } from './unnamedFieldNotes';
 
 /** A snapshot as a file, which can be too corrupted to have keys. */
 export interface SnapshotFile {
@@ -54,6 +55,8 @@ export interface RunContext extends Pick<InspectionReadOptions, 'signal' | 'decr
   readonly named?: Named;
   /** Receives what the answer lacks. It already knows the gaps of the source. */
   readonly completeness?: Completeness;
+  /** Receives the unnamed fields of the objects that the answer shows. The runner reports them as a note. */
+  readonly unnamedFields?: UnnamedFieldNotes;
   /** Present if the reader of the result must not see secrets. Capabilities apply it through `keyContent.ts`. */
   readonly conceal?: Concealer;
   /** The audit logs that the user has given, for a capability with `usesAuditLog`. */

@@ -57,6 +57,11 @@ export class Completeness {
     }
   }
 
+  /** Notes that a compaction has made a walk continue at a later revision. It can have missed a key that was renamed. */
+  readsSeveralRevisions(): void {
+    this.omit(l10n.t('The keys are not of one revision, because the cluster was compacted in the meantime.'));
+  }
+
   /** Adds something that the capability itself has left out. */
   omit(...sentences: readonly string[]): void {
     for (const sentence of sentences) {

@@ -1,5 +1,7 @@
 /** Says what a write has changed, and hides what the front end hides. */
 
+import { equalBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import {
   type DescribedChange,
@@ -8,6 +10,7 @@ import {
   describeDecryptedChange,
 } from '#core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { findUnnamedFields } from '#core/kubernetes/unnamedFields';
 import type { RunContext } from './capability';
 
 /**
@@ -16,7 +19,10 @@ import type { RunContext } from './capability';
 export function describing({ conceal }: RunContext): typeof describeChange {
   return ({ key, before, after }, etcdPrefixes, options) => {
     const [old, current] = [before, after].map(value => value && (conceal?.compared(key, value) ?? value));
-    return describeChange({ key, before: old, after: current }, etcdPrefixes, options);
+    const described = describeChange({ key, before: old, after: current }, etcdPrefixes, options);
+    // A concealed object lacks the fields that cannot be named.
+    const hasHiddenChange = described.change.what === 'same' && before && after && !equalBytes(before, after);
+    return hasHiddenChange ? { ...described, change: { what: 'bytes' } } : described;
   };
 }
 
@@ -39,6 +45,9 @@ export async function describeWrite(
   const [old, current] = await Promise.all(
     [before, after].map(value => (value && isEncryptedAtRest(value) ? context.decrypt?.({ key, value }) : undefined)),
   );
+  for (const value of presentItems([old ?? before, current ?? after])) {
+    context.unnamedFields?.add(key, findUnnamedFields(value));
+  }
   if (!old && !current) {
     return stored;
   }

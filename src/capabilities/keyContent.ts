@@ -1,6 +1,7 @@
 /**
  * Helpers of the capabilities that read keys: they resolve the revision of an input, and decrypt and conceal values.
  */
+
 import * as l10n from '@vscode/l10n';
 import { concatBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
@@ -12,6 +13,7 @@ import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceRe
 import { limitedReader } from '#core/keyspace/limitedReader';
 import { readableRevision } from '#core/keyspace/oldestRevision';
 import { unitedSpans } from '#core/keyspace/spans';
+import { type WalkedPage, walkKeys } from '#core/keyspace/walkKeys';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { registryOfKey } from '#core/kubernetes/registryPath';
 import { quoted } from '#report/keyInput';
@@ -93,6 +95,22 @@ export async function namedReader(
   const key = namedKey(context);
   const reader = await readerAt(source, at, context, key);
   return key ? limitedReader(reader, unitedSpans([{ key }])) : reader;
+}
+
+/** Like `walkKeys`. If a compaction moves the walk to a later revision, that is a gap of the answer. */
+export async function* walkKeysOfAnswer(
+  reader: KeyspaceReader,
+  prefix: Uint8Array,
+  { signal, completeness }: RunContext,
+): AsyncGenerator<WalkedPage> {
+  let first: bigint | undefined;
+  for await (const page of walkKeys(reader, prefix, { signal })) {
+    first ??= page.revision;
+    if (page.revision !== first) {
+      completeness?.readsSeveralRevisions();
+    }
+    yield page;
+  }
 }
 
 /**

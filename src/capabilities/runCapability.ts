@@ -20,6 +20,7 @@ import type { Named } from './search/shared/resolveName';
 import type { Source } from './source';
 import { corruptionSentence } from './sourceFacts';
 import { isCorruptedSnapshot } from './sourceGaps';
+import { UnnamedFieldNotes } from './unnamedFieldNotes';
 
 /** What a front end gives the runner. Nothing is optional: a front end that lacks something has to say so. */
 export interface Host {
@@ -72,6 +73,8 @@ export async function runCapability<Needs extends keyof Sources, Input, Result, 
 export interface PreparedRun<Input, Result, Own extends Button> {
   /** What the input has named. */
   readonly named: Named | undefined;
+  /** What the run has remarked so far. */
+  readonly notes: readonly string[];
   answer(): Promise<Answer<Input, Result, Own>>;
   /**
    * Passes one of the `streams` of the capability to `write`, which must read it to its end. Returns the gaps,
@@ -94,6 +97,7 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
   const source = isSource(opened) ? opened : undefined;
   const needed = (source ? narrowSource(capability.needs, source) : opened) as Sources[Needs];
   const completeness = new Completeness(rangesOfInput(typedInput), capability.ignoredGaps);
+  const unnamedFields = new UnnamedFieldNotes();
   const notes: string[] = [];
   const warn = (sentence: string) => {
     notes.push(sentence);
@@ -131,11 +135,19 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
     return completeness.sentences;
   }
 
+  function noteUnnamedFields(): void {
+    const sentence = unnamedFields.takeSentence();
+    if (sentence) {
+      warn(sentence);
+    }
+  }
+
   const unnamed = {
     signal: host.signal,
     progress: host.progress,
     warn,
     completeness,
+    unnamedFields,
     openSource: async (name: string) => use(await host.openSource(name)),
     openBackups: host.openBackups,
     examineNodes: host.examineNodes,
@@ -155,6 +167,7 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
   const context = resolved as RunnerContext;
   return {
     named: context.named,
+    notes,
     answer: async () => {
       const run = () => guarded(() => capability.run(needed, input, context));
       const isCorrupted = () => readsKeys && source !== undefined && isCorruptedSnapshot(source);
@@ -165,6 +178,7 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
         // The file was checked beside the run, whose verdict has assumed that it is intact.
         result = await run();
       }
+      noteUnnamedFields();
       const gaps = await collectGaps();
       const { conceal } = context;
       return new Answer(capability, { input, result, gaps, notes, medium: host.medium, conceal });
@@ -175,6 +189,7 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
         throw new Error(`There is no stream ${name}.`);
       }
       await guarded(() => write(stream(needed, input, context), collectGaps));
+      noteUnnamedFields();
       return collectGaps();
     },
   };

@@ -465,7 +465,8 @@ async function answer(
     const gaps = await prepared.stream(output, async (chunks, findGaps) => {
       isEmpty = await deliver(chunks, invocation, findGaps);
     });
-    gaps.forEach(session.terminal.warn);
+    // A watch has reported its gaps when they occurred.
+    gaps.filter(gap => !prepared.notes.includes(gap)).forEach(session.terminal.warn);
     const isIncomplete = gaps.length > 0 && !capability.succeedsWithGaps;
     return isIncomplete || (isEmpty && capability.fails) ? exitCodes.failed : exitCodes.good;
   }

@@ -46,7 +46,7 @@ async function decode(file: string, { output, showManagedFields }: DecodeOptions
     throw new UsageError('There is no value. Name a file, or use a pipe: etcdctl get KEY | etcdscope decode');
   }
   const { decodeOutput } = await import('#capabilities/browse/index');
-  const { text, problem } = await decodeOutput(
+  const { text, problem, note } = await decodeOutput(
     input,
     output,
     { hideManagedFields: !showManagedFields },
@@ -58,6 +58,9 @@ async function decode(file: string, { output, showManagedFields }: DecodeOptions
     );
   });
   await terminal.write(text);
+  if (note) {
+    terminal.warn(note);
+  }
   if (problem) {
     terminal.warn(problemTexts[problem]);
     session.exitCode = exitCodes.failed;

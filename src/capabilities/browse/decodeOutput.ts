@@ -4,8 +4,11 @@ import { keyText } from '#core/keyspace/keyText';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { type RenderOptions, renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { listUnnamedFields } from '#core/kubernetes/unnamedFields';
 import { decodeContent } from '#core/kubernetes/unpackValue';
 import type { RunContext } from '../capability';
+import { describeUndecodedPart } from '../undecodedParts';
+import { UnnamedFieldNotes } from '../unnamedFieldNotes';
 import { readDumpedKeys, readHexDump } from './pastedValues';
 
 const lineFeed = 0x0a;
@@ -18,6 +21,8 @@ export interface DecodedOutput {
   readonly text: string;
   /** Absent if everything was decoded. */
   readonly problem?: 'notWhole' | 'encrypted' | 'compressed' | 'noKeys' | undefined;
+  /** Says which fields cannot be named. Absent if there are none. */
+  readonly note?: string | undefined;
 }
 
 /**
@@ -45,6 +50,7 @@ export async function decodeOutput(
   return {
     text: format === 'json' ? renderEntriesAsJson(entries, options) : renderEntriesAsYaml(entries, options),
     problem: findProblem(entries),
+    note: describeUnnamedFields(entries),
   };
 }
 
@@ -78,12 +84,21 @@ async function decodeValueOutput(
   return {
     text: withLineEnd((format === 'json' ? renderJson : renderYaml)(content, options)),
     problem: isWhole ? undefined : 'notWhole',
+    note: describeUnnamedFields([{ key, content }]),
   };
 }
 
 interface DecodedEntry {
   readonly key: Uint8Array;
   readonly content: DecodedValue;
+}
+
+function describeUnnamedFields(entries: readonly DecodedEntry[]): string | undefined {
+  const notes = new UnnamedFieldNotes();
+  for (const { key, content } of entries) {
+    notes.add(key, listUnnamedFields(content));
+  }
+  return notes.takeSentence();
 }
 
 function findProblem(entries: readonly DecodedEntry[]): DecodedOutput['problem'] {
@@ -110,7 +125,9 @@ function renderEntriesAsJson(entries: readonly DecodedEntry[], options: RenderOp
   const items = entries.map(({ key, content }) => {
     const text = renderJson(content, options);
     const value = content.object === undefined ? JSON.stringify(text) : text.trimEnd().replaceAll('\n', '\n    ');
-    return `\n  {\n    "key": ${JSON.stringify(keyText(key))},\n    "value": ${value}\n  }`;
+    const gap = describeUndecodedPart(content);
+    const incomplete = gap ? `,\n    "incomplete": ${JSON.stringify([gap])}` : '';
+    return `\n  {\n    "key": ${JSON.stringify(keyText(key))},\n    "value": ${value}${incomplete}\n  }`;
   });
   return `[${items.join(',')}\n]\n`;
 }

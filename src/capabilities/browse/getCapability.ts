@@ -6,7 +6,6 @@ import { keyText } from '#core/keyspace/keyText';
 import { isLineWithEnd } from '#core/kubernetes/decodedValue';
 import { describeRegistryKey } from '#core/kubernetes/registryPath';
 import type { TableWidth } from '#core/kubernetes/tableLayout';
-import { compressedObjectText } from '#report/compressedTexts';
 import { keyFromInput } from '#report/keyInput';
 import type { Capability, RunContext } from '../capability';
 import { readerAt } from '../keyContent';
@@ -15,10 +14,11 @@ import type { Source } from '../source';
 import { type GetInput, getInput, rangeOptions, tableRequest } from './getInput';
 import { streamNames } from './listCapability';
 import { describeAges, describePage, formatObjectTables, objectTablesView } from './objectTablesView';
-import { formatObject, printColumns, printDocument, printJsonPath } from './printObjects';
+import { addGaps, formatSingleObject, printColumns, printDocument, printJsonPath } from './printObjects';
 import { addRangeFields, printRange, printRangeFields, printRangeJson, printRangeNames } from './printRange';
 import {
   lineEndText,
+  noteUndecodedParts,
   printed,
   type ReadValue,
   readNamedValue,
@@ -44,7 +44,9 @@ export const getCapability: Capability<'keyspace', GetInput, ReadValue | ObjectT
     const { named } = context;
     if (named?.kind !== 'directory') {
       refuseOptions(input, ['showLabels'], l10n.t('The report of one key'));
-      return readNamedValue(source, input, context);
+      const read = await readNamedValue(source, input, context);
+      noteUndecodedParts(read, context);
+      return read;
     }
     refuseOptions(input, ['showManagedFields'], l10n.t('A table'));
     context.completeness?.isAbout((named.directories ?? [named.key]).map(prefixRange));
@@ -75,8 +77,8 @@ export const getCapability: Capability<'keyspace', GetInput, ReadValue | ObjectT
     yaml: forObjects('yaml', (...given) => printDocument('yaml', ...given)),
     json: (source, input, context) =>
       isRange(input) ? printEtcdctlJson(source, input, context) : printJson(source, input, context),
-    record: forObjects('record', async function* (...given) {
-      yield recordJson(await readNamedValue(...given));
+    record: forObjects('record', async function* (source, input, context) {
+      yield addGaps(recordJson(await readNamedValue(source, input, context)), context);
     }),
     raw: forObjects('raw', async function* (...given) {
       yield (await readNamedValue(...given)).keyValue.value;
@@ -110,9 +112,7 @@ async function* printValue(source: Source, input: GetInput, context: RunContext)
   refuseOptions(input, ['fieldSelector'], l10n.t('One key'));
   const read = await readNamedValue(source, input, context);
   yield printed(read, read.text);
-  if (read.content.format === 'kubernetes-compressed') {
-    context.completeness?.omit(compressedObjectText());
-  }
+  noteUndecodedParts(read, context);
   if (read.isUndecodable) {
     context.warn?.(undecodableText());
   }
@@ -139,7 +139,7 @@ async function* printEtcdctlJson(
     refuseWatch(input);
     refuseOptions(input, ['showLabels', 'template'], '-w json');
     const read = await readNamedValue(source, input, context);
-    yield addRangeFields(formatObject('json', read, input, context), read);
+    yield addRangeFields(formatSingleObject('json', read, input, context), read);
   }
 }
 

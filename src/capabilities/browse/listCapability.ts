@@ -7,8 +7,6 @@ import { keyText } from '#core/keyspace/keyText';
 import type { LevelChild, LevelCursor } from '#core/keyspace/levelChild';
 import { listLevel } from '#core/keyspace/listLevel';
 import { currentRevision } from '#core/keyspace/readKey';
-import { searchKeys } from '#core/keyspace/searchKeys';
-import { walkKeys } from '#core/keyspace/walkKeys';
 import { usualDirectories } from '#core/kubernetes/registryPath';
 import { buildTable } from '#report/buildTable';
 import { keyFromInput, noKeysText, prefixFromInput } from '#report/keyInput';
@@ -16,7 +14,7 @@ import { keysText, numberText } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
 import { keyWord } from '../commandText';
-import { atField, delimiterField, namedReader, zeroDelimitedText } from '../keyContent';
+import { atField, delimiterField, namedReader, walkKeysOfAnswer, zeroDelimitedText } from '../keyContent';
 import { createLeaseTest, leaseSelectionField, selectByLease } from '../leaseSelection';
 import { collectPage, defaultLimit, headlineWithPage, limitField } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
@@ -106,8 +104,12 @@ async function* selectKeys(source: Source, reader: KeyspaceReader, input: Input,
   const { prefix, from } = chooseLevel(source, input, context);
   const isSelected = (await createLeaseTest(source, input.lease, context)) ?? (() => true);
   const isFromStart = (key: Uint8Array) => !from || compareBytes(key, from) >= 0;
-  const keys = searchKeys(reader, isFromStart, { prefix, signal: context.signal });
-  for await (const { key } of selectByLease(reader, keys, isSelected, context)) {
+  async function* walkFromStart() {
+    for await (const { keys } of walkKeysOfAnswer(reader, prefix, context)) {
+      yield* keys.filter(isFromStart).map(key => ({ key }));
+    }
+  }
+  for await (const { key } of selectByLease(reader, walkFromStart(), isSelected, context)) {
     yield { key, name: keyText(key.subarray(prefix.length)), isLeaf: true, count: 1 } satisfies LevelChild;
   }
 }
@@ -136,7 +138,7 @@ export async function* streamNames(source: Source, input: Input, context: RunCon
   const { prefix, from } = chooseLevel(source, input, context);
   const reader = await openListedReader(source, prefix, input, context);
   if (input.recursive && input.limit === undefined && input.lease === undefined && !from) {
-    for await (const { keys } of walkKeys(reader, prefix, { signal: context.signal })) {
+    for await (const { keys } of walkKeysOfAnswer(reader, prefix, context)) {
       yield linesOf(keys);
     }
     return;
@@ -183,6 +185,9 @@ async function* listPages(source: Source, reader: KeyspaceReader, input: Input, 
   do {
     const limit = input.limit ?? maxChildren;
     const page = await listLevel(reader, prefix, { ...level, limit, signal: context.signal, next });
+    if (page.hasMovedOn) {
+      context.completeness?.readsSeveralRevisions();
+    }
     yield page;
     next = page.next;
   } while (next && input.limit === undefined);

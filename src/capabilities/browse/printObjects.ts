@@ -9,7 +9,7 @@ import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import type { JsonValue } from '#core/kubernetes/json';
 import { compileColumns, compileTemplate } from '#core/kubernetes/outputTemplates';
 import { renderJson } from '#core/kubernetes/renderValue';
-import { compressedObjectsText, compressedObjectText } from '#report/compressedTexts';
+import { compressedObjectsText } from '#report/compressedTexts';
 import { keysText } from '#report/messageText';
 import { jsonLine } from '#report/writers/dataFormats';
 import type { RunContext } from '../capability';
@@ -19,7 +19,15 @@ import type { Source } from '../source';
 import { AlignedLines } from './alignedLines';
 import type { GetInput } from './getInput';
 import { HeldSize } from './heldSize';
-import { printed, type ReadValue, readNamedValue, readValue, recordJson, yamlOf } from './readValue';
+import {
+  noteUndecodedParts,
+  printed,
+  type ReadValue,
+  readNamedValue,
+  readValue,
+  recordJson,
+  yamlOf,
+} from './readValue';
 import { selectObjects } from './selectObjects';
 
 type KubectlFormat = 'json' | 'yaml';
@@ -34,18 +42,38 @@ export async function* printDocument(
   if (context.named?.kind === 'directory') {
     yield* streamList(format, source, context.named, input, context);
   } else {
-    yield formatObject(format, await readNamedValue(source, input, context), input, context);
+    yield formatSingleObject(format, await readNamedValue(source, input, context), input, context);
   }
 }
 
-export function formatObject(format: KubectlFormat, read: ReadValue, input: GetInput, context: RunContext): string {
+/** Returns the document of one value. In JSON, it has the gaps of the answer, unless it is that of an application. */
+export function formatSingleObject(
+  format: KubectlFormat,
+  read: ReadValue,
+  input: GetInput,
+  context: RunContext,
+): string {
+  const text = formatObject(format, read, input, context);
+  const isOurs = read.isObject || read.content.object === undefined;
+  return format === 'json' && isOurs ? addGaps(text, context) : text;
+}
+
+/** Returns a JSON object with the field `incomplete` at its end, if the answer has gaps. */
+export function addGaps(json: string, { completeness }: RunContext): string {
+  const gaps = completeness?.sentences ?? [];
+  return gaps.length > 0 ? `${json.trimEnd().slice(0, -1).trimEnd()}${formatGapField(gaps)}\n}\n` : json;
+}
+
+function formatGapField(gaps: readonly string[]): string {
+  return gaps.length > 0 ? `,\n  "incomplete": ${jsonLine(gaps).trim()}` : '';
+}
+
+function formatObject(format: KubectlFormat, read: ReadValue, input: GetInput, context: RunContext): string {
   const { content } = read;
   if (content.problem && format === 'json' && !isEncryptedAtRest(content.value)) {
     context.completeness?.omit(l10n.t('A part of the value cannot be decoded.'));
   }
-  if (content.format === 'kubernetes-compressed') {
-    context.completeness?.omit(compressedObjectText());
-  }
+  noteUndecodedParts(read, context);
   if (format === 'yaml') {
     return printed(read, yamlOf(content, input));
   }
@@ -112,10 +140,10 @@ function formatListItem(format: KubectlFormat, text: string, index: number): str
 
 function formatListEnd(format: KubectlFormat, count: number, gaps: readonly string[]): string {
   if (format === 'yaml') {
-    return count > 0 ? '\n' : ' []\n';
+    const comments = gaps.map(gap => `# INCOMPLETE: ${visibleText(gap)}\n`).join('');
+    return `${count > 0 ? '' : ' []'}\n${comments}`;
   }
-  const incomplete = gaps.length > 0 ? `,\n  "incomplete": ${jsonLine(gaps).trim()}` : '';
-  return `\n  ]${incomplete}\n}\n`;
+  return `\n  ]${formatGapField(gaps)}\n}\n`;
 }
 
 /** Yields the one value or the objects that the input names, as data for a template. */
@@ -133,6 +161,7 @@ async function* readTemplateData(source: Source, input: GetInput, context: RunCo
     if (problem) {
       completeness?.omit(l10n.t('A part of the value cannot be decoded.'));
     }
+    context.unnamedFields?.add(read.keyValue.key, read.unnamedFields);
     yield { object, stored: read.keyValue };
   }
 }

@@ -24,7 +24,7 @@ import { findOption, refuseOptions } from '../refuseOptions';
 import type { Source } from '../source';
 import { type GetInput, rangeOptions } from './getInput';
 import { HeldSize } from './heldSize';
-import { type ReadValue, readNamedValue, readValue } from './readValue';
+import { noteUndecodedParts, type ReadValue, readNamedValue, readValue } from './readValue';
 
 type Comparison = (a: KeyValue, b: KeyValue) => number;
 
@@ -147,9 +147,7 @@ class RangeReading {
       this.revision = revision;
       this.count = total;
       if (moves > 0) {
-        completeness?.omit(
-          l10n.t('The keys are not of one revision, because the cluster was compacted in the meantime.'),
-        );
+        completeness?.readsSeveralRevisions();
       }
       yield keyValues.filter(
         ({ createRevision, modRevision }) =>
@@ -217,12 +215,13 @@ export async function* printRange(source: Source, input: GetInput, context: RunC
     if (printValueOnly || (isPlainText && !isEncryptedAtRest(value))) {
       return value;
     }
-    const { content, text } = await readValue(source, stored, reading.revision, input, context);
-    if (isEncryptedAtRest(content.value)) {
+    const read = await readValue(source, stored, reading.revision, input, context);
+    if (isEncryptedAtRest(read.content.value)) {
       encrypted++;
       return bytesFromText('<encrypted>');
     }
-    return bytesFromText(text.replace(/\n$/, ''));
+    noteUndecodedParts(read, context);
+    return bytesFromText(read.text.replace(/\n$/, ''));
   }
 
   for await (const page of reading.pages()) {

@@ -13,8 +13,8 @@ import { type DecodedValue, isLineWithEnd } from '#core/kubernetes/decodedValue'
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { numberReadings } from '#core/kubernetes/renderHex';
 import { renderYaml } from '#core/kubernetes/renderValue';
+import { listUnnamedFields, type UnnamedField } from '#core/kubernetes/unnamedFields';
 import { decodeContent } from '#core/kubernetes/unpackValue';
-import { compressedObjectText } from '#report/compressedTexts';
 import { keyFromInput, prefixFromInput } from '#report/keyInput';
 import { bytesText, nameText, numberText } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
@@ -24,6 +24,7 @@ import { readerAt, readPlaintext, readShownContent } from '../keyContent';
 import { refuseOptions } from '../refuseOptions';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
+import { describeUndecodedPart } from '../undecodedParts';
 import { breaksList, chooseEditMode } from '../values/shared/documentFormat';
 import { withResourceVersion } from '../values/shared/resourceVersion';
 import type { GetInput } from './getInput';
@@ -45,6 +46,7 @@ export interface ReadValue {
   readonly isObject: boolean;
   /** True if the API server probably cannot decode the object, although all of its text may look right. */
   readonly isUndecodable: boolean;
+  readonly unnamedFields: readonly UnnamedField[];
 }
 
 export async function readNamedValue(source: Source, input: GetInput, context: RunContext): Promise<ReadValue> {
@@ -98,7 +100,17 @@ export async function readValue(
     text: (chooseEditMode(key, content, reader.etcdPrefixes) === 'text' && content.text) || yamlOf(content, input),
     isObject: content.kind !== undefined || content.format === 'kubernetes-compressed',
     isUndecodable: content.kind !== undefined && breaksList(key, actual, reader.etcdPrefixes),
+    unnamedFields: listUnnamedFields(actual),
   };
+}
+
+/** Notes what the decoded form of a value lacks. Call it for each value that is shown in that form. */
+export function noteUndecodedParts({ keyValue, content, unnamedFields }: ReadValue, context: RunContext): void {
+  context.unnamedFields?.add(keyValue.key, unnamedFields);
+  const gap = describeUndecodedPart(content);
+  if (gap) {
+    context.completeness?.omit(gap);
+  }
 }
 
 export function undecodableText(): string {
@@ -161,11 +173,6 @@ export function valueView(read: ReadValue): ReportView {
 }
 
 function describeContent(content: DecodedValue): string {
-  if (content.format === 'kubernetes-compressed') {
-    return compressedObjectText();
-  }
-  if (isEncryptedAtRest(content.value)) {
-    return l10n.t('The value cannot be decrypted with the keys of this connection.');
-  }
-  return content.problem ? l10n.t('A part of the value cannot be decoded.') : lineEndText(content);
+  const rest = content.problem ? l10n.t('A part of the value cannot be decoded.') : lineEndText(content);
+  return describeUndecodedPart(content) ?? rest;
 }

@@ -78,8 +78,15 @@ export async function* selectObjects(
   yield* unsorted.sort((a, b) => compareSortValues(a.sortValue, b.sortValue));
 }
 
-async function* readAll(reader: KeyspaceReader, directories: readonly Uint8Array[], { signal }: RunContext) {
-  for await (const { keyValues, revision } of walkValues(reader, directories, { signal })) {
+async function* readAll(
+  reader: KeyspaceReader,
+  directories: readonly Uint8Array[],
+  { signal, completeness }: RunContext,
+) {
+  for await (const { keyValues, revision, moves } of walkValues(reader, directories, { signal })) {
+    if (moves > 0) {
+      completeness?.readsSeveralRevisions();
+    }
     yield* keyValues.map(stored => ({ stored, revision }));
   }
 }

@@ -90,6 +90,9 @@ export async function* watchObjectTable(
     }
     notices.update(live, objects);
   }
+  if (notices.wasInterrupted) {
+    context.completeness?.omit(l10n.t('Changes can be missing: the table was not live all the time.'));
+  }
 }
 
 /**
@@ -160,6 +163,7 @@ function throwIfEnded(freshness: RowsFreshness): void {
 
 /** Says what the lines cannot show, and does not repeat it. */
 class WatchNotices {
+  wasInterrupted = false;
   /** Since the table was last live. */
   private readonly reportedKinds = new Set<RowsFreshness['kind']>();
   private readonly reportedGaps = new Set<string>();
@@ -199,6 +203,7 @@ class WatchNotices {
     const report = (sentence: string) => this.context.warn?.(`${utcTimeText(Date.now())}: ${sentence}`);
     const problem = freshnessText(freshness);
     if (problem !== undefined && !reportedKinds.has(freshness.kind)) {
+      this.wasInterrupted = true;
       reportedKinds.add(freshness.kind);
       report(problem);
     } else if (freshness.kind === 'live' && reportedKinds.size > 0) {

@@ -10,7 +10,12 @@ import { countKeys } from '#core/keyspace/countKeys';
 import type { HeldStates } from '#core/keyspace/heldStates';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { currentRevision, readKeyAtRevision } from '#core/keyspace/readKey';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { isCompressedObject } from '#core/kubernetes/compressedStorage';
+import { decodeValue } from '#core/kubernetes/decodeValue';
+import { hasEnvelope } from '#core/kubernetes/objectEnvelope';
 import { namespaceOfKey } from '#core/kubernetes/registryObjects';
+import { listUnnamedFields } from '#core/kubernetes/unnamedFields';
 import { noKeysText, prefixFromInput } from '#report/keyInput';
 import { bytesText, keysText, numberText } from '#report/messageText';
 import { describeSplitting } from '#report/tooLargeSentence';
@@ -97,6 +102,7 @@ class Export {
       ...options,
       prefixes: this.keys.prefixes,
       findLeaseTimes: ids => findLeaseTimes(this.source, ids, this.context),
+      onDocument: (key, value) => noteDocument(key, value, this.context),
       onGap: gap => this.gaps[gap]++,
       onProgress: progress => {
         this.last = progress;
@@ -128,6 +134,21 @@ class Export {
       warn?.(
         l10n.t('This export is for reading, and has no leases. It cannot be imported: for that, export JSON Lines.'),
       );
+    }
+  }
+}
+
+/** Notes what the YAML of a value lacks. The sentences have no numbers, so that a later export can replace the file. */
+function noteDocument(key: Uint8Array, value: Uint8Array, { completeness, unnamedFields }: RunContext): void {
+  if (isEncryptedAtRest(value)) {
+    completeness?.omit(l10n.t('Some values cannot be decrypted, so the export has only their encrypted bytes.'));
+  } else if (isCompressedObject(value)) {
+    completeness?.omit(l10n.t('Some objects are not decoded, because the API server has compressed them.'));
+  } else if (hasEnvelope(value)) {
+    const decoded = decodeValue(key, value);
+    unnamedFields?.add(key, listUnnamedFields(decoded));
+    if (decoded.problem) {
+      completeness?.omit(l10n.t('Some objects are corrupted, so parts of them cannot be decoded.'));
     }
   }
 }

@@ -12,6 +12,7 @@ import { decodeValue } from '#core/kubernetes/decodeValue';
 import { ManifestList } from '#core/kubernetes/manifests';
 import { isInNamespace, namespaceOfKey } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey } from '#core/kubernetes/registryPath';
+import { listUnnamedFields } from '#core/kubernetes/unnamedFields';
 import type { RunContext } from '../capability';
 import { readShownContent } from '../keyContent';
 
@@ -51,7 +52,11 @@ export async function collectManifests(
       for (const keyValue of keyValues) {
         const { key } = keyValue;
         const decoded = decodeValue(key, await readShownContent(keyValue, context));
+        const countBefore = list.count;
         list.add(key, decoded);
+        if (list.count > countBefore) {
+          context.unnamedFields?.add(key, listUnnamedFields(decoded));
+        }
         if (decoded.format === 'encrypted' && describeRegistryKey(key, reader.etcdPrefixes)?.resource === 'secrets') {
           encryptedSecrets++;
         }

@@ -29,10 +29,11 @@ import {
   pageText,
 } from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
+import { noteUnnamedFields } from '../noteUnnamedFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { utcSpanText, utcTimeText } from '../timeSpanTexts';
-import { type UnusedFiles, unusedFileText } from './joinFiles';
+import { type UnusedFiles, unusedFileNotes, unusedFileText } from './joinFiles';
 import type { HistoryScope } from './shared/historyScope';
 import type { HistoryLine } from './timeline/foldWrites';
 import { beginningTexts, foldedText, lineSummary, recordedText, transactionText } from './timeline/lineTexts';
@@ -154,7 +155,20 @@ export async function readHistory(
   const page = await collectPage(listLines(), given);
   const isLastPage = timeline.beginning !== undefined && page.total <= skip + limit;
   await Promise.all([timeline.annotate(page.items.map(({ row }) => row)), isLastPage && timeline.readBeginning()]);
+  if (isLastPage && endsAtLimit(timeline)) {
+    context.completeness?.omit(...beginningTexts(timeline, utcSpanText).slice(0, 1));
+  }
+  context.completeness?.omit(...unusedFileNotes(timeline.unusedFiles));
+  for (const { row } of page.items) {
+    await noteUnnamedFields(row.key, [row.before, row.after], context);
+  }
   return summarize(timeline, page, await explainInput(timeline, file, context));
+}
+
+/** Returns true if the source can have older writes. The history of a key is whole if it goes back to its creation. */
+function endsAtLimit({ beginning, scope, rows }: WriteTimeline): boolean {
+  const hasCreation = 'key' in scope && rows.at(-1)?.written.version === 1n;
+  return beginning?.reason === 'limit' && !hasCreation;
 }
 
 function isListed({ isRoutine }: HistoryLine): boolean {

@@ -6,7 +6,6 @@ import { searchValues } from '#core/inspection/searchValues';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { currentRevision } from '#core/keyspace/readKey';
-import { searchKeys } from '#core/keyspace/searchKeys';
 import { hasOpaque } from '#core/kubernetes/opaqueText';
 import { hasSecretInThread } from '#core/kubernetes/textThread';
 import type { FoundLine } from '#core/kubernetes/valueQuery';
@@ -17,7 +16,7 @@ import type { ReportSection, ReportView } from '#report/reportView';
 import { wildcardInValueText } from '#report/wildcardTexts';
 import { type Capability, field, inputOf, jsonFormat, type RunContext, readOptions, required } from '../capability';
 import { optionName } from '../commandText';
-import { atField, namedReader } from '../keyContent';
+import { atField, namedReader, walkKeysOfAnswer } from '../keyContent';
 import { createLeaseTest, leaseSelectionField, selectByLease } from '../leaseSelection';
 import {
   collectPage,
@@ -31,12 +30,14 @@ import {
   streamPage,
 } from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
+import { readUnnamedFields } from '../noteUnnamedFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { ConcealedValues } from './concealedValues';
 import { type KeyQuery, keyQuery } from './shared/keyQuery';
 import { noMatchReason } from './shared/noMatchReason';
 import type { KeyGroup } from './shared/skippedValues';
+import { UnnamedSample } from './unnamedSample';
 import { allSearched, fieldHint, type Unsearched, unsearchedSentences } from './unsearchedTexts';
 
 const input = inputOf({
@@ -104,14 +105,9 @@ async function* findMatches(
   onProgress: (unsearched: Unsearched, hidden: KeyGroup | undefined) => void,
 ): AsyncGenerator<UncheckedMatch> {
   const prefix = prefixFromInput(input.prefix ?? '');
-  const { signal, progress } = context;
   if ((input.in ?? 'keys') === 'keys') {
     const query = keyQuery(input.text, reader.etcdPrefixes, input);
-    const found = searchKeys(reader, query.matches, {
-      prefix,
-      signal,
-      onProgress: ({ searched, total }) => progress?.(searched / Math.max(1, total)),
-    });
+    const found = findKeys(reader, prefix, query, context);
     if (query.isForKubectl) {
       yield* kindsFirst(found, query);
     } else {
@@ -123,13 +119,22 @@ async function* findMatches(
   const scope = keyQuery('', reader.etcdPrefixes, input);
   const isInScope = ({ key }: Match) => input.namespace === undefined || scope.matches(key);
   const concealed = context.conceal && new ConcealedValues(context.conceal, context, input.limit);
+  const sample = input.in === 'fields' ? new UnnamedSample() : undefined;
+  let hasMatch = false;
   const found = searchValues(concealed?.wrap(reader) ?? reader, queryOf(input), {
     ...options,
     prefixes: [prefix],
     withValues: !concealed,
-    onPage: keyValues => concealed?.noteSearched(keyValues.filter(isInScope)),
+    onPage: keyValues => {
+      const inScope = keyValues.filter(isInScope);
+      concealed?.noteSearched(inScope);
+      sample?.add(hasMatch ? [] : inScope);
+    },
     onProgress: each => {
       options.onProgress?.(each);
+      if (each.hasMoved) {
+        context.completeness?.readsSeveralRevisions();
+      }
       const { locked, compressed, skipped, skippedKeys, notText, notTextKeys, withoutValue } = each;
       onProgress(
         { locked, compressed, skipped, skippedKeys, notText, notTextKeys, withoutValue },
@@ -139,8 +144,24 @@ async function* findMatches(
   });
   for await (const { key, lines, value } of found) {
     if (isInScope({ key })) {
+      hasMatch = true;
       yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })), ...(value && { value }) };
     }
+  }
+  if (!hasMatch) {
+    sample?.report(context);
+  }
+}
+
+async function* findKeys(
+  reader: KeyspaceReader,
+  prefix: Uint8Array,
+  query: KeyQuery,
+  context: RunContext,
+): AsyncGenerator<Match> {
+  for await (const { keys, walked, total } of walkKeysOfAnswer(reader, prefix, context)) {
+    yield* keys.filter(key => query.matches(key)).map(key => ({ key }));
+    context.progress?.(walked / Math.max(1, total));
   }
 }
 
@@ -215,6 +236,8 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
       collectPage<Match>(context.conceal ? found : withoutSecretLines(reader, found, input), input),
     ]);
     context.completeness?.omit(...unsearchedSentences(unsearched));
+    const shown = (input.in ?? 'keys') === 'keys' ? [] : matches.items.map(({ key }) => ({ key, revision }));
+    await readUnnamedFields(source, shown, context);
     const hint = matches.total === 0 ? await findHint(source, input, context) : undefined;
     return { source: sourceFacts(source, revision), in: input.in ?? 'keys', matches, unsearched, hidden, hint };
   },

@@ -16,6 +16,7 @@ import { changeWords } from '#report/changeWords';
 import type { RunContext } from '../capability';
 import { describeWrite } from '../describeWrite';
 import { readPlaintext } from '../keyContent';
+import { noteUnnamedFields } from '../noteUnnamedFields';
 
 /** The new value of a key, or the last value of a deleted key. */
 interface WrittenValue {
@@ -59,6 +60,9 @@ export async function describeEvent(event: WatchEvent, options: WriteOptions, co
   const described = isKnown
     ? await describeWrite(key, previous?.value, current, etcdPrefixes, context, { showsValue: true })
     : undefined;
+  if (!isKnown) {
+    await noteUnnamedFields(key, [current], context);
+  }
   // A restored object has the manager and the time of an earlier write.
   const recorded = described?.origin?.kind === 'writer' ? described.origin.time : undefined;
   const isRestored =

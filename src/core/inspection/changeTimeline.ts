@@ -305,6 +305,10 @@ export interface ChangeTimeline extends ReadWrites {
   readonly mayHaveAffectedOthers?: boolean;
   /** True if there are Kubernetes objects from before the span whose state was not read. */
   readonly omitsEarlierProblem: boolean;
+  /** Set if there were too many objects or warnings to check each of them. */
+  readonly hasUnchecked?: true;
+  /** Set if an object that can be unhealthy is encrypted, compressed or corrupted. */
+  readonly hasUnreadable?: true;
 }
 
 /** Returns true if some fields can have been set before the time of a change: a manager records only its last write. */

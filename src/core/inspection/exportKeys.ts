@@ -26,6 +26,8 @@ export interface ExportOptions extends InspectionReadOptions {
   readonly findLeaseTimes?: (ids: readonly bigint[]) => Promise<ReadonlyMap<bigint, LeaseTime>>;
   /** Called for each key that the file does not have completely. */
   readonly onGap?: (gap: ExportGap) => void;
+  /** Called for each document of `yaml`, with its value, which is decrypted if possible. */
+  readonly onDocument?: (key: Uint8Array, value: Uint8Array) => void;
   /** Called after the last key. Returns what the export lacks, as sentences, with which the file then ends. */
   readonly describeGaps?: () => readonly string[];
   /** The prefix of which the export has all keys. Absent if the reader hides some, as for selected rows. */
@@ -42,7 +44,7 @@ export async function* exportKeys(
   format: ExportFormat,
   options: ExportOptions = {},
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const { decrypt, onProgress, onGap, findLeaseTimes } = options;
+  const { onProgress, onGap, findLeaseTimes } = options;
   const output = new TextBuffer();
   const script = format === 'script' ? new ExportScript(onGap) : undefined;
   const records = new MarkedRecords(options.wholePrefix);
@@ -62,7 +64,7 @@ export async function* exportKeys(
       if (script) {
         output.add(script.formatWrite(keyValue, time));
       } else if (format === 'yaml') {
-        output.add(`${await readDocument(keyValue, reader.etcdPrefixes, decrypt)}\n`);
+        output.add(`${await readDocument(keyValue, reader.etcdPrefixes, options)}\n`);
       } else {
         output.add(records.add(keyRecord(keyValue, time)));
         if (keyValue.lease !== 0n && !time) {
@@ -116,8 +118,9 @@ class TextBuffer {
 async function readDocument(
   keyValue: KeyValue,
   etcdPrefixes: EtcdPrefixes,
-  decrypt: InspectionReadOptions['decrypt'],
+  { decrypt, onDocument }: ExportOptions,
 ): Promise<string> {
   const plaintext = isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined;
+  onDocument?.(keyValue.key, plaintext ?? keyValue.value);
   return renderEntryInThread(keyText(keyValue.key), plaintext ?? keyValue.value, etcdPrefixes);
 }

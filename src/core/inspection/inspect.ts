@@ -32,7 +32,7 @@ export interface InspectionProgress {
    * before it.
    */
   readonly withoutValue: number;
-  /** Set by exports: true if the revision was compacted during the read, so that later keys are from a newer one. */
+  /** Set by exports and searches: true if the revision was compacted during the read, so that later keys are from a newer one. */
   readonly hasMoved?: boolean;
 }
 

@@ -12,7 +12,7 @@ import { matchesSelector } from '../kubernetes/labelSelectors';
 import type { Sample } from './internal/whatChanged/timelineFacts';
 import { objectIn, podLabelsOf } from './internal/whatChanged/writtenObject';
 
-const maxListed = 500;
+export const maxListed = 500;
 /** An API server cuts `generateName` to this length (k8s.io/apiserver, storage/names). */
 const maxGeneratedName = 58;
 

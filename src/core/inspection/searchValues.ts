@@ -86,7 +86,7 @@ export async function* searchValues(
   let locked = 0;
   let compressed = 0;
   const pages = readPages(reader, { ...readOptions, takesAnyOrder: true, freesValues: true });
-  for await (const { keyValues, walked, total, withoutValue } of pages) {
+  for await (const { keyValues, walked, total, withoutValue, moves } of pages) {
     onPage?.(keyValues);
     const { candidates, lockedInPage, compressedInPage } = await selectCandidates(reader, keyValues, filter, {
       decrypt: options.decrypt,
@@ -113,6 +113,7 @@ export async function* searchValues(
       inspected: walked,
       total,
       withoutValue,
+      ...(moves > 0 && { hasMoved: true }),
       locked,
       compressed,
       skipped: skipped.count,

@@ -59,6 +59,8 @@ export interface StoredVersions extends Inspection {
   readonly compressed: number;
   /** Only those that need attention. */
   readonly customResources: readonly CustomResourceVersions[];
+  /** Set if some custom resources were not compared with their definitions, which are too many or unreadable. */
+  readonly hasUncompared?: true;
 }
 
 export interface StoredVersionsOptions extends InspectionReadOptions {
@@ -140,6 +142,7 @@ class VersionCollector implements SummaryCollector {
 
   private readonly definitions: Definition[] = [];
   private compressed = 0;
+  private hasSkippedDefinition = false;
   /** Neighbors nearly always have the same directory and the same type. */
   private lastDirectory: Directory | undefined;
   private lastSummary = { apiVersion: '', kind: '', summary: withoutType };
@@ -192,8 +195,13 @@ class VersionCollector implements SummaryCollector {
       unknown.add(key);
     }
     const { definition } = type;
-    if (definition && described.resource === 'customresourcedefinitions' && this.definitions.length < maxDefinitions) {
+    if (described.resource !== 'customresourcedefinitions') {
+      return;
+    }
+    if (definition && this.definitions.length < maxDefinitions) {
       this.definitions.push({ key: key.slice(), ...definition });
+    } else {
+      this.hasSkippedDefinition = true;
     }
   }
 
@@ -220,7 +228,7 @@ class VersionCollector implements SummaryCollector {
   result(
     release: number,
     inspection: Inspection,
-  ): Pick<StoredVersions, 'resources' | 'compressed' | 'customResources'> {
+  ): Pick<StoredVersions, 'resources' | 'compressed' | 'customResources' | 'hasUncompared'> {
     const tallies = [...this.resources.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     const resources = tallies.map(({ name, versions, unknown }) => ({
       resource: name,
@@ -237,6 +245,7 @@ class VersionCollector implements SummaryCollector {
     return {
       resources,
       compressed: this.compressed,
+      ...((this.hasSkippedDefinition || byName.has(otherResources)) && { hasUncompared: true }),
       customResources: [...definitions]
         .map(([resource, own]) => comparedWith(own, { resource, stored: byName.get(resource), isComplete }))
         .filter(

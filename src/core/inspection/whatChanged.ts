@@ -245,6 +245,8 @@ async function explain(source: WriteHistory, reads: TimelineReads, options: Time
     isDifference: facts.isDifference,
     recordedSince: lacksHistory ? recordedSince : undefined,
     omitsEarlierProblem: !isSearched && read.since > 1n && facts.clock.first !== undefined,
+    ...(facts.hasUnchecked && { hasUnchecked: true as const }),
+    ...(facts.hasUnreadable && { hasUnreadable: true as const }),
   };
   const mayHaveAffectedOthers =
     !hasProblem && facts.changes.some(each => each.id === focus?.root && canAffectOthers(each));

@@ -18,6 +18,7 @@ import { isSecretPath } from './secretNames';
 import { isSecretByName, isSecretObject } from './secretObjects';
 import type { ChangePath } from './shownValue';
 import { shownPair, wholeObject } from './shownValue';
+import { canDifferInUnnamedFields } from './unnamedFields';
 import { decodeContent } from './unpackValue';
 import { valueLine } from './valueLine';
 import type { WriteOrigin } from './writeOrigin';
@@ -55,8 +56,8 @@ export type ValueChange =
   /** Encrypted at rest before the write, after it or both, so the content cannot be compared. */
   | { readonly what: 'encrypted'; readonly before?: AtRestNames; readonly after?: AtRestNames }
   /**
-   * The bytes differ, and there are no details: the values are not objects, are secret, or are too large to compare.
-   * `text` is the start of the new value.
+   * The bytes differ, and there are no details: the values are not objects, are secret, are too large to compare, or
+   * differ only in fields that cannot be named. `text` is the start of the new value.
    */
   | { readonly what: 'bytes'; readonly text?: string };
 
@@ -232,6 +233,9 @@ function compareObjects(comparison: Comparison): ValueChange | undefined {
     compareTexts: createFileComparer(key, max),
     max,
   });
+  if (fields.length === 0 && canDifferInUnnamedFields(comparison.before, comparison.after)) {
+    return { what: 'bytes' };
+  }
   const isUnmasked = isPlain && [comparison.before, comparison.after].some(({ value }) => value.length > maxReadAtOnce);
   const named = (isUnmasked ? fields.map(withoutTexts) : fields).map((field, index) => {
     const place = namesManagers && !hidesValues ? places[index] : undefined;

@@ -5,11 +5,12 @@ import { keyText } from '#core/keyspace/keyText';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { WriteOrigin } from '#core/kubernetes/writeOrigin';
+import { jsonLine } from '#report/writers/dataFormats';
 import { nameOfKey } from '../shared/writeLists/rowNames';
 import { describeOpened, originOf, withBefore } from './describeEntry';
-import type { RowTools } from './entryRows';
+import { markText, type RowTools } from './entryRows';
 import { entryWords } from './entryWords';
-import type { EventEntry } from './listEntry';
+import type { EventEntry, ListEntry, MarkEntry } from './listEntry';
 
 /** The maximum number of fields that a line names. */
 const maxFields = 20;
@@ -24,30 +25,41 @@ const maxPluginCalls = 256;
 /**
  * Returns events as JSON lines, one object each. Keys that are not valid text are also included in base64. Changes are
  * described as in the watch: with short values, but not those of Secrets, of encrypted objects and of names that say
- * that they are secret.
+ * that they are secret. A mark is a line like that of a gap in `watch -o jsonl`.
  */
 export async function* exportLines(
-  entries: Iterable<EventEntry>,
+  entries: Iterable<ListEntry>,
   tools: RowTools,
   etcdPrefixes: EtcdPrefixes,
 ): AsyncIterableIterator<string> {
   const budget = { pluginCalls: maxPluginCalls };
   for await (const entry of completed(entries, tools)) {
+    if (entry.kind === 'mark') {
+      yield jsonLine(exportedGap(entry));
+      continue;
+    }
     const described = await describeOpened(entry, tools, maxFields, etcdPrefixes, { budget });
     yield `${inertJson(JSON.stringify(exported(entry, described, tools, etcdPrefixes)))}\n`;
   }
 }
 
 /** Returns the events with their previous values. After the first one that cannot be read, no further ones are read. */
-async function* completed(entries: Iterable<EventEntry>, tools: RowTools): AsyncIterableIterator<EventEntry> {
+async function* completed(entries: Iterable<ListEntry>, tools: RowTools): AsyncIterableIterator<ListEntry> {
   let { valueBefore } = tools;
   for (const part of batchesOf([...entries], { maxItems: maxReads, maxSize: 0, sizeOf: () => 0 })) {
-    const whole = await Promise.all(part.map(entry => withBefore(entry, { valueBefore })));
+    const whole = await Promise.all(
+      part.map(entry => (entry.kind === 'mark' ? entry : withBefore(entry, { valueBefore }))),
+    );
     if (whole.includes(undefined)) {
       valueBefore = undefined;
     }
     yield* part.map((entry, index) => whole[index] ?? entry);
   }
+}
+
+function exportedGap({ mark }: MarkEntry): object {
+  const revisions = mark.what === 'gap' && { fromRevision: mark.from, toRevision: mark.to };
+  return { type: 'gap', ...revisions, incomplete: [markText(mark)] };
 }
 
 function exported(

@@ -11,7 +11,7 @@ import {
 } from '#protocol/watch';
 import type { Mark } from '../shared/writeLists/watchRun';
 import { EntryList, EntryRing, matchesFilter, noFilter, type RingLimits } from './entryRing';
-import { type EventEntry, entryOfEvent, type ListEntry } from './listEntry';
+import { type EventEntry, entryOfEvent, isBreak, type ListEntry } from './listEntry';
 import { SeenNames } from './seenNames';
 
 /** Events per second above which a person cannot read each of them. */
@@ -215,6 +215,13 @@ export class WatchModel {
         yield entry;
       }
     }
+  }
+
+  /** Like {@link events}, with the marks at which events can be missing. */
+  eventsAndBreaks(): readonly ListEntry[] {
+    return [...(this.frozen ?? this.ring.entries())].filter(entry =>
+      entry.kind === 'event' ? this.matches(entry) : isBreak(entry.mark),
+    );
   }
 
   figures(time: number): FiguresView {

@@ -380,7 +380,7 @@ export class WatchPanel implements Disposable {
       return;
     }
     // A copy, because new events can arrive while these are written.
-    const events = [...model.events()];
+    const events = model.eventsAndBreaks();
     const question = {
       title: l10n.t('Export Events'),
       name: `watch-${shortenedKey(bytesOfScope(this.scope))}`,

@@ -292,6 +292,9 @@ class TableReading {
     const pages = walkSpans(this.reader, [span], options);
     for await (const { page, keys, results } of mapValuePages(pages, this.chooseWork(objectRows))) {
       this.revision = page.revision;
+      if (page.moves > 0) {
+        this.context.completeness?.readsSeveralRevisions();
+      }
       for (const [index, object] of results.entries()) {
         add(keys[index] as Uint8Array, object);
       }

@@ -9,6 +9,7 @@ import { currentRevision } from '#core/keyspace/readKey';
 import { isCompanion } from '#core/kubernetes/fieldChanges';
 import { fieldHistory, fieldName, leafPaths } from '#core/kubernetes/fieldHistory';
 import { writeJson } from '#core/kubernetes/renderValue';
+import { listUnnamedFields } from '#core/kubernetes/unnamedFields';
 import { buildTable } from '#report/buildTable';
 import { compressedObjectText } from '#report/compressedTexts';
 import { keyFromInput } from '#report/keyInput';
@@ -20,11 +21,13 @@ import { collectPage, firstOfPage, headlineWithPage, type Listed, pageFields, pa
 import { namespaceFields, objectField } from '../../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcSpanText } from '../../timeSpanTexts';
+import { describeUndecodedPart } from '../../undecodedParts';
 import { unusedFileText } from '../joinFiles';
 import {
   type FieldWrite,
   fieldNotes,
   fieldWrites,
+  historyGaps,
   historyNotes,
   valueText,
   whenText,
@@ -72,7 +75,11 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   ignoredGaps: ['startsLate'],
   usesAuditLog: true,
   input,
-  run: async (source, input, { signal, decrypt, openSource, conceal, auditLog, completeness, named }) => {
+  run: async (
+    source,
+    input,
+    { signal, decrypt, openSource, conceal, auditLog, completeness, unnamedFields, named },
+  ) => {
     const key = keyFromInput(input.key);
     const file = input.from === undefined ? undefined : await openSource?.(input.from);
     const found = await readKeyStates(source, key, {
@@ -92,6 +99,13 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
     const content = classifyContent(newest);
     if (!newest && named?.lastRevision !== undefined) {
       throw new EtcdscopeError('key.notFound', { key: input.key, lastRevision: named.lastRevision });
+    }
+    if (newest?.decoded) {
+      unnamedFields?.add(key, listUnnamedFields(newest.decoded));
+      completeness?.omit(...presentItems([describeUndecodedPart(newest.decoded)]));
+    }
+    if (content === 'fields') {
+      completeness?.omit(...historyGaps(found));
     }
     const isUnused = file && !found.states.some(state => state.source === file);
     const onlyInFile = l10n.t('For a key that only the file has, use {0} instead of {1}.', '--snapshot', '--from');

@@ -221,17 +221,16 @@ export function fieldNotes(timeline: BlameHistory): readonly string[] {
 }
 
 /** Returns the sentences that say which revisions of a key are missing. */
-export function historyNotes({ states, isCut, ...unused }: KeyStates): readonly string[] {
+export function historyNotes(found: KeyStates): readonly string[] {
+  const { states, isCut } = found;
   const oldest = states.at(-1);
-  const since = oldest ? revisionText(oldest.keyValue.modRevision, oldest.isEstimate) : '';
   const notes = [
     oldest?.replaced === 'unknown' &&
-      (isCut
-        ? l10n.t('Writes before revision {0} were not read.', since)
-        : l10n.t(
-            'Writes before revision {0} are no longer available. A snapshot or a write-ahead log may contain them.',
-            since,
-          )),
+      !isCut &&
+      l10n.t(
+        'Writes before revision {0} are no longer available. A snapshot or a write-ahead log may contain them.',
+        revisionText(oldest.keyValue.modRevision, oldest.isEstimate),
+      ),
     oldest?.replaced === 'unknown' &&
       oldest.keyValue.version > 2n &&
       l10n.t(
@@ -240,6 +239,17 @@ export function historyNotes({ states, isCut, ...unused }: KeyStates): readonly 
       ),
     states.some(state => state !== oldest && state.replaced === 'unknown') &&
       l10n.t('Some writes between the sources are missing, so there may have been more values.'),
+  ];
+  return [...historyGaps(found), ...presentItems(notes)];
+}
+
+/** Returns why states that a source has were not used. */
+export function historyGaps({ states, isCut, ...unused }: KeyStates): readonly string[] {
+  const oldest = states.at(-1);
+  const notes = [
+    oldest?.replaced === 'unknown' &&
+      isCut &&
+      l10n.t('Writes before revision {0} were not read.', revisionText(oldest.keyValue.modRevision, oldest.isEstimate)),
     states.some(({ fields }) => fields === undefined) &&
       l10n.t('An earlier value cannot be decrypted or decoded. Nothing is known from before it.'),
     ...unusedFileNotes(unused),

@@ -21,6 +21,7 @@ import { knownRegistries, lacksNamespace } from '../../knownRegistries';
 import { limitField } from '../../listed';
 import { describeLogCopy } from '../../logCopy';
 import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
+import { readUnnamedFields } from '../../noteUnnamedFields';
 import { countFromFileEnd, parseRevision, parseTime, resolveRevision } from '../../resolveRevision';
 import { timeOfRevision } from '../../revisionTimes';
 import type { Source } from '../../source';
@@ -28,7 +29,14 @@ import { sourceFacts } from '../../sourceFacts';
 import { sourceGaps } from '../../sourceGaps';
 import { auditGaps } from '../auditUsers';
 import { timelineReport } from './timelineTab';
-import { gapTexts, keepFirstLines, maxLines, type Timeline, type TimelineButton } from './whatChangedView';
+import {
+  gapTexts,
+  keepFirstLines,
+  maxLines,
+  type Timeline,
+  type TimelineButton,
+  uncheckedTexts,
+} from './whatChangedView';
 
 const input = inputOf({
   ...earlierStateFields(),
@@ -165,8 +173,14 @@ export async function readTimeline(
     ...gapTexts(
       asked.since ? result : { ...result, recordedSince: undefined, gap: isEmpty ? result.gap : timeline.gap },
     ),
+    ...uncheckedTexts(result),
     ...auditGaps(context),
   );
+  if (isEmpty && timeline.routineKinds.unread > 0) {
+    context.completeness?.omit(l10n.t('Some writes could not be checked, because their former values are unknown.'));
+  }
+  const described = timeline.lines.map(({ cause, revision }) => ({ key: cause.key, revision }));
+  await readUnnamedFields(source, described, context);
   return result;
 }
 

@@ -104,9 +104,12 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
   const advice = l10n.t(
     'With a prefix, only the history is read. Filter by namespace or resource to also search what objects record.',
   );
-  const notice = presentItems([...(header.notice ?? []), ...gapTexts(timeline), timeline.omitsRecords && advice]).join(
-    ' ',
-  );
+  const notice = presentItems([
+    ...(header.notice ?? []),
+    ...gapTexts(timeline),
+    ...uncheckedTexts(timeline),
+    timeline.omitsRecords && advice,
+  ]).join(' ');
   const times = [...lines, ...problems].flatMap(({ time }) => time ?? []).map(utcTimeText);
   const [day, ...otherDays] = look.timeText ? [] : new Set(times.map(text => text.slice(0, 10)));
   const timeText = (time: number) => {
@@ -256,6 +259,9 @@ function decideVerdict(timeline: Timeline, counts: readonly string[]): ReportVie
         : l10n.t('{0} cannot be checked: its value is encrypted or corrupted', focus ?? ''),
       detail,
     };
+  }
+  if (focus !== undefined && timeline.hasUnchecked && !timeline.focusState && !headline.isUnhealthy) {
+    return { level: 'warning', sentence: l10n.t('{0} could not be checked completely', focus), detail };
   }
   if (alarming) {
     return { level: 'warning', sentence: describeAlarmingLine(timeline, alarming), detail };
@@ -574,6 +580,15 @@ function foldedFinding({ folded: { count, first } }: Timeline): ReportFinding {
     paragraphs: examples ? [{ label: l10n.t('Such as'), text: [examples] }] : [],
     commands: [],
   };
+}
+
+/** Returns why a problem in the span can be missing. */
+export function uncheckedTexts({ hasUnchecked, hasUnreadable }: Timeline): readonly string[] {
+  return presentItems([
+    hasUnchecked && l10n.t('Problems can be missing: there are too many objects or warnings to check each of them.'),
+    hasUnreadable &&
+      l10n.t('Problems can be missing: some objects are encrypted, compressed or corrupted, and were not checked.'),
+  ]);
 }
 
 /** Returns why a timeline does not cover the span that was asked for. */

@@ -14,6 +14,7 @@ import { objectOfKey } from '#core/kubernetes/registryObjects';
 import { registryOfKey } from '#core/kubernetes/registryPath';
 import { wholeObject } from '#core/kubernetes/shownValue';
 import { isConditionTrue } from '#core/kubernetes/tableLayout';
+import { listUnnamedFields } from '#core/kubernetes/unnamedFields';
 import { keyFromInput } from '#report/keyInput';
 import { objectText } from '#report/whatChangedTexts';
 import { type Capability, field, inputOf, type RunContext } from '../../capability';
@@ -69,6 +70,10 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
       focus,
       readsAllNamespaces: effects,
     });
+    context.unnamedFields?.add(focus, listUnnamedFields(decoded));
+    if (!state) {
+      context.completeness?.omit(l10n.t('The object is encrypted, compressed or corrupted, and was not checked.'));
+    }
     const kind = kindOfKey(object, textAt(state, 'kind'));
     const objects = new ObjectReader(source.reader, context.signal);
     const registry = registryOfKey(focus, source.etcdPrefixes) ?? '';

@@ -13,7 +13,7 @@ import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 import { nodeRelease } from './nodeRelease';
 import type { UpgradeCheck } from './upgradeConcerns';
-import { upgradeView } from './upgradeView';
+import { checkGaps, upgradeView } from './upgradeView';
 
 /** Such as `1.37`. */
 const minorRelease: Shape<string> = (value): value is string => typeof value === 'string' && /^1\.\d{1,3}$/.test(value);
@@ -45,7 +45,7 @@ export const kubernetesUpgradeCapability: Capability<
     if (unchecked > 0) {
       context.completeness?.omit(l10n.t('Not checked: {count} objects.', { count: numberText(unchecked) }));
     }
-    return {
+    const check = {
       name,
       stored,
       checkedOn: removedVersionsCheckedOn,
@@ -55,6 +55,8 @@ export const kubernetesUpgradeCapability: Capability<
       isCurrent: store !== undefined,
       current,
     };
+    context.completeness?.omit(...checkGaps(check));
+    return check;
   },
   report: upgradeView,
   formats: [

@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
+import { minorRelease } from '#core/inspection/kubernetesReleases';
+import { newestRelease } from '#core/inspection/removedVersions.generated';
 import type { StoredResource } from '#core/inspection/storedVersions';
 import { buildTable } from '#report/buildTable';
 import { about } from '#report/buttons';
@@ -102,29 +104,42 @@ function findingSection(findings: readonly ReportFinding<ObjectsButton>[]): Repo
 }
 
 /** Returns what limits the whole report. */
-function notice({ stored, isPartial, isCurrent, hasOtherRegistries }: UpgradeCheck): Pick<ReportView, 'notice'> {
+function notice(check: UpgradeCheck): Pick<ReportView, 'notice'> {
   const sentences = presentItems([
-    isPartial && gapText('permissions'),
-    hasOtherRegistries && otherRegistriesText(),
-    (stored.isIncomplete || stored.withoutValue > 0) && gapText('file'),
-    !isCurrent && notCurrentText(),
+    check.isPartial && gapText('permissions'),
+    ...checkGaps(check),
+    !check.isCurrent && notCurrentText(),
   ]);
   return sentences.length > 0 ? { notice: [sentences.join(' ')] } : {};
 }
 
+/** Returns why an object that the user can read may not have been checked. */
+export function checkGaps({ stored, hasOtherRegistries }: UpgradeCheck): readonly string[] {
+  return presentItems([
+    hasOtherRegistries && otherRegistriesText(),
+    (stored.isIncomplete || stored.withoutValue > 0) && gapText('file'),
+    !stored.isAtOneRevision && l10n.t('The revision was compacted during the check, so objects can be missing.'),
+    stored.hasUncompared &&
+      l10n.t('Some custom resources were not checked, because their definitions are too many or cannot be read.'),
+    isTooNew(stored.release) &&
+      l10n.t('This version of etcdscope knows what Kubernetes can read only up to {0}.', `1.${newestRelease}`),
+  ]);
+}
+
+function isTooNew(release: string): boolean {
+  return minorRelease(release) > newestRelease;
+}
+
 /** Returns the worst thing that is true. */
 function decideVerdict(
-  {
-    stored: { release, resources, isIncomplete, withoutValue },
-    isPartial,
-    hasOtherRegistries,
-    isCurrent,
-  }: UpgradeCheck,
+  check: UpgradeCheck,
   { unreadable, outdated, unknown, undefinedVersions }: Parts,
 ): ReportView['verdict'] {
+  const { stored, isPartial, isCurrent } = check;
+  const { release, resources } = stored;
   const sum = (counts: readonly { readonly count: number }[]) => counts.reduce((total, { count }) => total + count, 0);
   const objects = resources.reduce((total, { versions }) => total + sum(versions), 0) + sum(unknown);
-  const isPart = isIncomplete || withoutValue > 0 || isPartial || hasOtherRegistries;
+  const isPart = isPartial || checkGaps(check).length > 0;
   if (objects === 0 && isPart) {
     const detail = l10n.t('The rest can have some that Kubernetes {release} cannot read.', { release });
     return {
@@ -158,6 +173,13 @@ function decideVerdict(
         count => l10n.t('{count} objects have API versions that their definitions no longer have', { count }),
       ),
       detail: l10n.t('The API server cannot read them, in this release or any other.'),
+    };
+  }
+  if (isTooNew(release)) {
+    return {
+      level: 'warning',
+      sentence: l10n.t('It is unknown whether Kubernetes {release} can read all objects', { release }),
+      detail: l10n.t('No object has an API version that is known to be unreadable. Update etcdscope, and check again.'),
     };
   }
   if (unknown.length > 0) {

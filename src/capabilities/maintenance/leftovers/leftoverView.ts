@@ -122,18 +122,23 @@ function isWhole({ report, isPartial }: LeftoverCheck): boolean {
 }
 
 /** Returns what limits the whole report. */
-function notesOf({ report, isPartial, isCurrent, hasOtherRegistries }: LeftoverCheck): readonly string[] {
+function notesOf(check: LeftoverCheck): readonly string[] {
   const missing = l10n.t('Objects whose owner, namespace, definition or node is gone cannot be recognized.');
-  const gaps = presentItems([
-    isPartial && gapText('permissions'),
+  return presentItems([
+    check.isPartial && gapText('permissions'),
+    ...searchGaps(check),
+    !isWhole(check) && missing,
+    !check.isCurrent && notCurrentText(),
+  ]);
+}
+
+/** Returns why the search has not seen or checked every object that the user can read. */
+export function searchGaps({ report, hasOtherRegistries }: LeftoverCheck): readonly string[] {
+  return presentItems([
     (report.isIncomplete || report.withoutValue > 0) && gapText('file'),
     !report.isAtOneRevision && l10n.t('The revision was compacted during the search.'),
-  ]);
-  return presentItems([
-    ...(gaps.length > 0 ? [...gaps, missing] : []),
     !report.isEachChecked && l10n.t('There are too many objects or owners to check each object.'),
     hasOtherRegistries && otherRegistriesText(),
-    !isCurrent && notCurrentText(),
   ]);
 }
 

@@ -7,7 +7,7 @@ import { type Capability, inputOf, jsonFormat, readOptions } from '../../capabil
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 import { findLeftoversIn } from '../../values/undecryptable';
-import { type LeftoverButton, type LeftoverCheck, leftoverView, uncheckedText } from './leftoverView';
+import { type LeftoverButton, type LeftoverCheck, leftoverView, searchGaps, uncheckedText } from './leftoverView';
 
 export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck, LeftoverButton> = {
   title: l10n.t('Find Leftovers'),
@@ -28,7 +28,7 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck, 
     if (report.compressed > 0) {
       context.completeness?.omit(compressedObjectsText(report.compressed));
     }
-    return {
+    const check = {
       name,
       report,
       time: Date.now(),
@@ -37,6 +37,8 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck, 
       hasOtherRegistries: !isComplete,
       isCurrent: store !== undefined,
     };
+    context.completeness?.omit(...searchGaps(check));
+    return check;
   },
   report: leftoverView,
   formats: [

@@ -6,7 +6,7 @@ import { largeObjectsCheck } from '#core/health/largeObjectsCheck';
 import { memberSpaceOf } from '#core/health/memberSpace';
 import { spaceConcern } from '#core/health/spaceConcern';
 import { nearRequestLimit } from '#core/health/thresholds';
-import { measureSpace } from '#core/inspection/measureSpace';
+import { measureSpace, type SpaceReport } from '#core/inspection/measureSpace';
 import type { SpaceArea, SpaceTotals } from '#core/inspection/spaceTotals';
 import { keyText } from '#core/keyspace/keyText';
 import { prefixesOfBoth } from '#core/kubernetes/registryObjects';
@@ -18,7 +18,8 @@ import { delimiterField } from '../../keyContent';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 import type { DatabaseSpace, SpaceAnalysis } from './spaceAnalysis';
-import { type SpaceButton, spaceView } from './spaceView';
+import { unaskedMembersText } from './spaceVerdict';
+import { type SpaceButton, spaceView, withoutValueText } from './spaceView';
 
 export const spaceCapability: Capability<
   'keyspace',
@@ -47,9 +48,19 @@ export const spaceCapability: Capability<
     ]);
     const takenAt = Date.now();
     const database = facts ? databaseSpace(facts) : undefined;
-    const concern = facts ? spaceConcern(facts, [valuesAtLimit(report.root)]) : undefined;
+    const concern = facts ? spaceConcern(facts, [valuesAtLimit(report)]) : undefined;
     const time = dateTimeText(takenAt, textLanguage);
     const registries = [...prefixesOfBoth(source)];
+    const hasUnasked = facts && !store?.isKine && lacksMembers(facts);
+    if (hasUnasked) {
+      context.completeness?.omit(unaskedMembersText());
+    }
+    if (report.withoutValue > 0) {
+      context.completeness?.omit(withoutValueText(report.withoutValue));
+    }
+    if (!report.isAtOneRevision) {
+      context.completeness?.readsSeveralRevisions();
+    }
     return {
       name,
       report,
@@ -57,7 +68,7 @@ export const spaceCapability: Capability<
       takenAt,
       time,
       isPartial: isPartlyReadable(source),
-      ...(facts && !store?.isKine && lacksMembers(facts) && { lacksMembers: true }),
+      ...(hasUnasked && { lacksMembers: true }),
       ...(database && { database }),
       ...(concern && { concern }),
     };
@@ -95,9 +106,8 @@ function databaseSpace({ members }: ClusterFacts): DatabaseSpace | undefined {
  * Returns the check of large values for those that the analysis has found at the limit. A light health check reads too
  * few values.
  */
-function valuesAtLimit(root: SpaceArea): typeof largeObjectsCheck {
-  const keysIn = (area: SpaceArea): readonly SpaceArea[] => (area.isPrefix ? area.parts.flatMap(keysIn) : [area]);
-  const largest = keysIn(root)
+function valuesAtLimit({ root, largest: ranked }: SpaceReport): typeof largeObjectsCheck {
+  const largest = ranked
     .filter(({ bytes }) => bytes >= nearRequestLimit)
     .map(({ key, bytes }) => ({ key, resource: '', size: bytes - key.length }))
     .sort((a, b) => b.size - a.size);

@@ -18,11 +18,15 @@ const soon = 30 * day;
 /** Returns the worst thing that is true about the space. */
 export function spaceVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
   const measured = ownVerdict(analysis);
-  const gap = l10n.t('Not checked: the database files of members that could not be asked.');
+  const gap = unaskedMembersText();
   const own = analysis.lacksMembers ? unconfirmed({ ...measured, detail: `${gap} ${measured.detail}` }) : measured;
   // A good headline says that nothing is to be done.
   const detail = own.level === 'good' ? own.detail : `${withoutPeriod(own.sentence)}. ${own.detail}`;
   return concernVerdict(analysis.concern, own, detail ?? '');
+}
+
+export function unaskedMembersText(): string {
+  return l10n.t('Not checked: the database files of members that could not be asked.');
 }
 
 function ownVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {

@@ -29,13 +29,14 @@ export type SpaceButton = PlainButton<'compare'> | ButtonAbout<'actOnKeys', Pick
 
 const maxRows = 20;
 
+export function withoutValueText(count: number): string {
+  return l10n.t('{count} keys are not included, because no file has their values.', { count: numberText(count) });
+}
+
 /** Returns the text of an analysis. */
 export function spaceView(analysis: SpaceAnalysis): ReportView<SpaceButton> {
   const { name, report, time, isPartial } = analysis;
   const { root, revision, isIncomplete, withoutValue } = report;
-  const omitted = l10n.t('{count} keys are not included, because no file has their values.', {
-    count: numberText(withoutValue),
-  });
   return {
     title: l10n.t('Space'),
     facts: [
@@ -44,7 +45,10 @@ export function spaceView(analysis: SpaceAnalysis): ReportView<SpaceButton> {
       time,
     ],
     ...((isIncomplete || isPartial) && {
-      notice: [gapText(isPartial ? 'permissions' : 'file'), ...(withoutValue > 0 ? [' ', omitted] : [])],
+      notice: [
+        gapText(isPartial ? 'permissions' : 'file'),
+        ...(withoutValue > 0 ? [' ', withoutValueText(withoutValue)] : []),
+      ],
     }),
     verdict: spaceVerdict(analysis),
     sections:

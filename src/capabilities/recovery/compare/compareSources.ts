@@ -40,6 +40,8 @@ export interface CompareSourcesOptions extends CallOptions {
   readonly leftPrefix?: Uint8Array | undefined;
   /** Selects keys, by their names on the right side. */
   readonly includes?: (key: Uint8Array) => boolean;
+  /** Also reads the values of keys that have equal revisions on both sides. */
+  readonly everyValue?: boolean | undefined;
   readonly onProgress?: (progress: CompareProgress) => void;
 }
 
@@ -112,13 +114,14 @@ type ReadSides = Readonly<Record<Side, ComparedSource & { readonly reader: Keysp
 
 async function* findDifferences(sides: ReadSides, options: CompareSourcesOptions): AsyncGenerator<FoundDifference> {
   const { left, right } = sides;
-  const { prefix, includes = () => true, onProgress, signal } = options;
+  const { prefix, includes = () => true, everyValue = false, onProgress, signal } = options;
   const mapping = mappingOf(options);
   let revisions = { leftRevision: 0n, rightRevision: 0n };
   const all = compareKeyspaces(left.reader, right.reader, {
     prefix,
     // Keys of different names, and those of a text file, can have equal revisions and different values.
-    everyValue: mapping !== undefined || left.source.dump !== undefined || right.source.dump !== undefined,
+    everyValue:
+      everyValue || mapping !== undefined || left.source.dump !== undefined || right.source.dump !== undefined,
     comparesLeases: [left, right].every(({ source }) => source.dump?.hasLeases ?? true),
     leftRevision: left.source.revision,
     rightRevision: right.source.revision,
@@ -200,7 +203,7 @@ export interface ListedComparison extends DifferenceList, Pick<SourceDifferences
   readonly etcdPrefixes: EtcdPrefixes;
 }
 
-export interface ListOptions extends Pick<CompareSourcesOptions, 'includes'> {
+export interface ListOptions extends Pick<CompareSourcesOptions, 'includes' | 'everyValue'> {
   /** Receives every difference, also those that are beyond the maximum length of the list. */
   readonly onDifference?: (difference: ListedDifference) => void;
 }
@@ -210,7 +213,7 @@ export async function listComparison(
   sides: Readonly<Record<Side, ComparedSource>>,
   request: ComparisonRequest,
   context: RunContext,
-  { includes = () => true, onDifference }: ListOptions = {},
+  { includes = () => true, everyValue, onDifference }: ListOptions = {},
 ): Promise<ListedComparison> {
   const at = (side: Side) => ({ ...sides[side], source: sourceAt(sides[side].source, request[side].revision) });
   const etcdPrefixes = await prefixesOfSources(sides.left.source, sides.right.source);
@@ -219,6 +222,7 @@ export async function listComparison(
     prefix: request.prefix,
     leftPrefix: request.leftPrefix,
     includes: key => isSelected(key, request, etcdPrefixes) && includes(key),
+    everyValue,
     signal: context.signal,
     onProgress: next => {
       progress = next;

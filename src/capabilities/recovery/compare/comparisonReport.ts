@@ -85,8 +85,10 @@ function judge(differences: Differences): Verdict {
   if (isComplete && progress?.total === 0) {
     return { level, sentence: l10n.t('Neither side has any keys to compare.'), detail };
   }
+  // A later selection is made only from the differences that were kept.
+  const isEachCounted = differences.routine === comparison.listed.length + comparison.unlisted;
   return goodIfSeen(
-    isComplete,
+    isComplete && isEachCounted,
     { sentence: l10n.t('No differences'), detail },
     { level, sentence: l10n.t('No differences were found, but keys can be missing'), detail },
   );

@@ -247,8 +247,15 @@ export class LeftoverCollector {
       })),
       encrypted: this.encrypted.found(),
       compressed: this.compressed,
-      isEachChecked: !this.hasForgotten && !this.hasSkipped,
+      isEachChecked: !this.hasForgotten && !this.hasSkipped && !this.hasSharedGroup(),
     };
+  }
+
+  /** Returns true if objects have gone into a group without a name, whose namespace or definition is not checked. */
+  private hasSharedGroup(): boolean {
+    return [this.byNamespace.values(), this.byCustomResource.values(), this.byVersion.list()].some(
+      groups => groups.length > maxGroups,
+    );
   }
 
   private lacksVersion({ resource, cause }: Leftover): boolean {

@@ -5,7 +5,7 @@
 
 import { isBeingDeleted, type JsonObject, numberAt, objectAt, textAt } from '../../../kubernetes/json';
 import { matchesSelector } from '../../../kubernetes/labelSelectors';
-import type { ObjectReader } from '../../objectReader';
+import { maxListed, type ObjectReader } from '../../objectReader';
 import { type Change, inOrder } from './change';
 import { findRoot, idOf, keyOf, nameObject, ownerOf, placeOf, type TimelineFacts } from './timelineFacts';
 import { conditionOf, podLabelsOf } from './writtenObject';
@@ -23,7 +23,9 @@ export async function addBlockedDrains(facts: TimelineFacts, objects: ObjectRead
   const identify = (budget: JsonObject) => idOf(registry, nameObject(budget));
   const isSuspect = (budget: JsonObject) =>
     allowsNoEviction(budget) || facts.changes.some(({ id }) => id === identify(budget));
-  const suspects = await objects.map(budgets.filter(isSuspect).slice(0, maxBudgets), async budget => {
+  const all = budgets.filter(isSuspect);
+  facts.hasUnchecked ||= all.length > maxBudgets || budgets.length === maxListed;
+  const suspects = await objects.map(all.slice(0, maxBudgets), async budget => {
     const { namespace } = nameObject(budget);
     const selectors = [objectAt(budget, 'spec', 'selector')];
     const { pods } = await objects.pods({ registry, namespace, name: '' }, selectors, facts.until);

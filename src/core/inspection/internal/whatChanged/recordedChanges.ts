@@ -239,19 +239,21 @@ function takeState(
   const deleted = timeAt(object, 'metadata', 'deletionTimestamp');
   const lost = facts.options.lacksKeys ? 0 : pods.take(place, object);
   if (!object) {
+    if (signsOf(place)) {
+      facts.noteUnreadable(place);
+    }
     return undefined;
   }
   const subject: Subject = facts.subjects.get(id) ?? { place, take: () => undefined, burst: 0, burstStart: undefined };
   if (lost > 0 && deleted === undefined) {
     observeLostPods(facts, subject, write, object, lost);
   }
+  const isSuspect = !subject.problem && (deleted !== undefined || isReady || signsOf(place)?.(object) !== undefined);
   if (isHealthy && deleted === undefined) {
     addStart(facts, idOf(place.registry, findRoot(place, 'Pod', object)), { time: created }, { time: created });
-  } else if (
-    !subject.problem &&
-    (deleted !== undefined || isReady || signsOf(place)?.(object)) &&
-    pending.length < maxPending
-  ) {
+  } else if (isSuspect && pending.length >= maxPending) {
+    facts.hasUnchecked = true;
+  } else if (isSuspect) {
     // A write to `scale` records no time in the object.
     pending.push(() =>
       observeState(

@@ -200,6 +200,7 @@ function takeFlood(facts: TimelineFacts, subject: Subject, write: HistoryWrite):
 export function takeWarning(facts: TimelineFacts, { registry }: Place, write: HistoryWrite, isState = false): void {
   const { warnings, routine } = facts;
   const value = warnings.size < maxWarnings || routine.events % warningStride === 0 ? write.value() : undefined;
+  facts.hasUnchecked ||= warnings.size >= maxWarnings;
   const event = value && marks.some(mark => indexOfBytes(value, mark) >= 0) ? objectIn(value) : undefined;
   const reason = reasonIn(textAt(event, 'reason'));
   const objectAt = (field: string) => {

@@ -4,6 +4,8 @@
 
 import { yieldIfDue } from '../../../base/eventLoop';
 import type { HistoryWrite } from '../../../keyspace/writeHistory';
+import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
+import { isCompressedObject } from '../../../kubernetes/compressedStorage';
 import { type JsonObject, listAt, textAt, timeAt } from '../../../kubernetes/json';
 import { systemWriter } from '../../alarmingChanges';
 import { personalWriter } from './changeRisk';
@@ -60,6 +62,9 @@ const maxNewService = 3600_000;
 export function observe(facts: TimelineFacts, subject: Subject, write: HistoryWrite, root = ''): boolean {
   const { place } = subject;
   const value = write.value();
+  if (place && value && signsOf(place) && (isEncryptedAtRest(value) || isCompressedObject(value))) {
+    facts.noteUnreadable(place);
+  }
   if (place?.resource === 'nodes' && value) {
     return observeNode(facts, subject, place, write, value);
   }
@@ -76,7 +81,7 @@ export function observe(facts: TimelineFacts, subject: Subject, write: HistoryWr
   const isJudged = place?.what === 'service' && write.action !== 'created';
   const isOpen = place?.resource === 'pods' ? subject.starting : place && !isJudged && signsOf(place);
   if (value && (isOpen || subject.terminating)) {
-    makeRoom(facts.unsettled);
+    makeRoom(facts);
     facts.unsettled.set(write.id, { subject, write });
   } else {
     facts.unsettled.delete(write.id);
@@ -136,9 +141,13 @@ function lastWritten(object: JsonObject): number | undefined {
 }
 
 /** Drops the oldest entries, many at once: to find its first entry, a Map passes all that were deleted before it. */
-function makeRoom(unsettled: TimelineFacts['unsettled']): void {
-  for (const id of unsettled.size >= 1.05 * maxUnsettled ? [...unsettled.keys()].slice(0, -maxUnsettled) : []) {
-    unsettled.delete(id);
+function makeRoom(facts: TimelineFacts): void {
+  const { unsettled } = facts;
+  if (unsettled.size >= 1.05 * maxUnsettled) {
+    facts.hasUnchecked = true;
+    for (const id of [...unsettled.keys()].slice(0, -maxUnsettled)) {
+      unsettled.delete(id);
+    }
   }
 }
 
@@ -271,6 +280,7 @@ function addProblem(
   let problem = last && (!last.end || !hasPause(last.end, start, maxRelief)) ? last : undefined;
   if (!problem && facts.problems.length >= maxProblems) {
     facts.prunedProblems++;
+    facts.hasUnchecked = true;
     return;
   }
   const created = subject.starting?.created ?? neverReadySince(object);
@@ -324,6 +334,8 @@ export async function settle(facts: TimelineFacts): Promise<void> {
     const since = subject.terminating ? subject.changedAt : (subject.starting?.created ?? subject.changedAt);
     if (object) {
       observeState(facts, subject, write, object, facts.isDifference ? undefined : since);
+    } else if (!subject.problem && subject.place && signsOf(subject.place)) {
+      facts.noteUnreadable(subject.place);
     }
   }
 }

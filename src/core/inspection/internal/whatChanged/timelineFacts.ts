@@ -221,6 +221,10 @@ export class TimelineFacts {
    */
   pruned = 0;
   prunedProblems = 0;
+  /** True if a limit has kept an object or a warning from being checked, so that a problem can be missing. */
+  hasUnchecked = false;
+  /** True if an object that can be unhealthy could not be read. */
+  hasUnreadable = false;
   private readonly groups = createCache<{ readonly change: Change; readonly count: number }>(2 * mebibyte);
   /** The filter by resource. */
   private readonly type: KindReading | undefined;
@@ -354,6 +358,14 @@ export class TimelineFacts {
       // Between two states, the last writer is of no use: it has usually only updated the status.
       ...(this.isDifference ? { managers } : authorOf(origin)),
     };
+  }
+
+  /** Notes an object whose value is encrypted, compressed or corrupted. */
+  noteUnreadable(place: RegistryKey): void {
+    const { focus, namespace } = this.options;
+    // Many clusters encrypt some custom resources. Whether those are healthy says nothing about a different object.
+    const isUnrelated = focus !== undefined && namespace === undefined && place.what === 'customResource';
+    this.hasUnreadable ||= this.isWanted(place) && !isUnrelated;
   }
 
   /** Returns true if an object matches the filters by namespace and resource. */

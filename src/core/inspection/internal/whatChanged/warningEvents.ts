@@ -91,6 +91,8 @@ async function resolveWarnings(facts: TimelineFacts, objects: ObjectReader): Pro
     return { warning, rank: ranks.set(id, (ranks.get(id) ?? 0) + 1).get(id) ?? 0 };
   });
   const chosen = ranked.sort((a, b) => a.rank - b.rank).slice(0, maxResolved);
+  // A warning of a higher rank only repeats one that was chosen.
+  facts.hasUnchecked ||= ranked[maxResolved]?.rank === 1;
   const resolved = await objects.map(chosen, async ({ warning }) => {
     const key = keyOf(warning.registry, warning.about);
     return { warning, key, object: key && (await rootAt(facts, objects, key, warning.revision, warning.about)) };

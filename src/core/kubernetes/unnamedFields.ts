@@ -1,0 +1,40 @@
+/** The fields of an object that its decoded form lacks, because the schema table has no names for them. */
+
+import { equalBytes } from '../base/bytes';
+import type { DecodedValue } from './decodedValue';
+import { decodePartly } from './decodeValue';
+import { FieldSelection } from './fieldSelection';
+import { hasEnvelope } from './objectEnvelope';
+
+export interface UnnamedField {
+  readonly kind: string;
+  /** The path of the message that has the field, such as `spec.containers[0]`; empty for the object itself. */
+  readonly path: string;
+  readonly number: number;
+}
+
+/** Returns the unnamed fields of a Kubernetes object. Of an unknown kind, these are all but its metadata. */
+export function listUnnamedFields({ kind, unknownFields, structure }: DecodedValue): readonly UnnamedField[] {
+  if (kind === undefined) {
+    return [];
+  }
+  const fields = unknownFields ?? structure?.map(({ number }) => ({ path: '', number })) ?? [];
+  return fields.map(({ path, number }) => ({ kind, path, number }));
+}
+
+/** Like {@link listUnnamedFields}, for a value that is not decoded yet. Only protobuf can have such fields. */
+export function findUnnamedFields(plaintext: Uint8Array): readonly UnnamedField[] {
+  return hasEnvelope(plaintext) ? listUnnamedFields(decodePartly(plaintext, FieldSelection.all)) : [];
+}
+
+/** Returns true if two objects can differ in a field that neither decoded form has. */
+export function canDifferInUnnamedFields(before: DecodedValue, after: DecodedValue): boolean {
+  if (before.structure || after.structure) {
+    return true;
+  }
+  const listBytes = ({ unknownFields = [], value }: DecodedValue) =>
+    unknownFields.map(({ start, end }) => value.subarray(start, end));
+  const old = listBytes(before);
+  const current = listBytes(after);
+  return old.length !== current.length || old.some((bytes, index) => !equalBytes(bytes, current[index] as Uint8Array));
+}
