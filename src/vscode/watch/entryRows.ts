@@ -211,7 +211,7 @@ export function markText(mark: Mark): string {
       });
     case 'gap':
       return mark.from >= mark.to
-        ? l10n.t('Gap: the history up to revision {to} was compacted', { to: numberText(Number(mark.to)) })
+        ? l10n.t('Gap: revision {to} was compacted, so events can be missing', { to: numberText(Number(mark.to)) })
         : l10n.t(
             'Gap: revisions {from} to {to} were compacted, so events can be missing',
             numberTexts({ from: Number(mark.from), to: Number(mark.to) }),
