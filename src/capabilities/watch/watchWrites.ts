@@ -10,6 +10,7 @@ import { watchAcrossGaps } from '#core/etcd/watchGaps';
 import type { WatchUpdate } from '#core/etcd/watchKeys';
 import { settleAsFact } from '#core/health/fact';
 import { commonReadableParts } from '#core/keyspace/readableKeyspace';
+import type { Span } from '#core/keyspace/spans';
 import { errorSentence } from '#report/errors/errorSentences';
 import { partsText } from '#report/errors/errorSubject';
 import { shortened } from '#report/messageText';
@@ -162,7 +163,7 @@ async function findPermittedParts(
   { store, readable }: ClusterSource,
   range: KeyRange,
   { signal }: RunContext,
-): Promise<readonly KeyRange[] | undefined> {
+): Promise<readonly Span[] | undefined> {
   // If the permissions cannot be read, as without a quorum, the watch itself finds out.
   const { value: parts } = await settleAsFact(readable.parts({ signal }));
   const permitted = commonReadableParts(range, [parts]);

@@ -26,7 +26,7 @@ export function revisionAfterGap(error: unknown): bigint | undefined {
     return undefined;
   }
   const { revision, compactRevision } = error.facts;
-  if (revision === undefined || compactRevision === undefined || compactRevision < revision) {
+  if (typeof revision !== 'bigint' || typeof compactRevision !== 'bigint' || compactRevision < revision) {
     return undefined;
   }
   return laterRevision(compactRevision, revision + 1n);
@@ -80,7 +80,7 @@ export async function* watchAcrossGaps(
       if (isAskedFor || resumed === undefined || !hasCode(error, 'revision.compacted')) {
         throw error;
       }
-      yield [{ type: 'gap', from: error.facts.revision ?? resumed - 1n, to: resumed - 1n }];
+      yield [{ type: 'gap', from: BigInt(error.facts.revision ?? resumed - 1n), to: resumed - 1n }];
       next = resumed;
     }
   }

@@ -18,7 +18,7 @@ import { isSecretPath } from './secretNames';
 import { isSecretByName, isSecretObject } from './secretObjects';
 import type { ChangePath } from './shownValue';
 import { shownPair, wholeObject } from './shownValue';
-import { canDifferInUnnamedFields } from './unnamedFields';
+import { differInUnknownFields } from './unnamedFields';
 import { decodeContent } from './unpackValue';
 import { valueLine } from './valueLine';
 import type { WriteOrigin } from './writeOrigin';
@@ -233,7 +233,8 @@ function compareObjects(comparison: Comparison): ValueChange | undefined {
     compareTexts: createFileComparer(key, max),
     max,
   });
-  if (fields.length === 0 && canDifferInUnnamedFields(comparison.before, comparison.after)) {
+  const isUnknownKind = comparison.after.structure !== undefined;
+  if (fields.length === 0 && (isUnknownKind || differInUnknownFields(comparison.before, comparison.after))) {
     return { what: 'bytes' };
   }
   const isUnmasked = isPlain && [comparison.before, comparison.after].some(({ value }) => value.length > maxReadAtOnce);

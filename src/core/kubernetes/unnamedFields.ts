@@ -27,14 +27,13 @@ export function findUnnamedFields(plaintext: Uint8Array): readonly UnnamedField[
   return hasEnvelope(plaintext) ? listUnnamedFields(decodePartly(plaintext, FieldSelection.all)) : [];
 }
 
-/** Returns true if two objects can differ in a field that neither decoded form has. */
-export function canDifferInUnnamedFields(before: DecodedValue, after: DecodedValue): boolean {
-  if (before.structure || after.structure) {
-    return true;
-  }
-  const listBytes = ({ unknownFields = [], value }: DecodedValue) =>
-    unknownFields.map(({ start, end }) => value.subarray(start, end));
-  const old = listBytes(before);
-  const current = listBytes(after);
+/** Returns true if two objects of a known kind differ in a field that neither decoded form has. */
+export function differInUnknownFields(before: DecodedValue | undefined, after: DecodedValue | undefined): boolean {
+  const old = listUnknownBytes(before);
+  const current = listUnknownBytes(after);
   return old.length !== current.length || old.some((bytes, index) => !equalBytes(bytes, current[index] as Uint8Array));
+}
+
+function listUnknownBytes(decoded: DecodedValue | undefined): readonly Uint8Array[] {
+  return decoded?.unknownFields?.map(({ start, end }) => decoded.value.subarray(start, end)) ?? [];
 }

@@ -100,10 +100,11 @@ describe('get --watch', function () {
     await waitFor(/Running/);
     await waitFor(/live again/, 'stderr');
     child.kill('SIGINT');
-    const { stdout, stderr } = await end;
+    const { code, stdout, stderr } = await end;
+    assert.equal(code, 1);
     assert.match(
       stderr,
-      /^[\d :-]+ UTC: Not current: .* ago\.\ngone was deleted\.\n[\d :-]+ UTC: The table is live again\..*\n$/,
+      /^[\d :-]+ UTC: Not current: .* ago\.\ngone was deleted\.\n[\d :-]+ UTC: The table is live again\..*\nChanges can be missing.*\n$/,
     );
     assert.equal(stdout.match(/gone/g)?.length, 1);
   });

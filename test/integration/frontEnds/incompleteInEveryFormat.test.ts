@@ -92,7 +92,7 @@ async function startCluster(podValue = protobufPod('shop', 'web')): Promise<Runn
 
 function readIncomplete(format: string, stdout: string): string {
   const isLines = format === 'jsonl' || /^\{.*\}\n\{/.test(stdout);
-  const documents = isLines ? stdout.trimEnd().split('\n') : [stdout || '{}'];
+  const documents = isLines ? stdout.split('\n').filter(Boolean) : [stdout || '{}'];
   return documents.flatMap(text => JSON.parse(text).incomplete ?? []).join(' ');
 }
 
@@ -179,9 +179,15 @@ describe('an incomplete answer in every command and format @slow', function () {
       await etcd.etcdctl(command.split(' '));
     }
     // These refuse to answer in part.
-    const calls = readingCalls.filter(([line]) => !/^(changes|why)/.test(line));
+    const answering = readingCalls.filter(([line]) => !/^(changes|why|audit)/.test(line));
+    // Each login takes long, and the test of a snapshot has these formats.
+    const calls = answering.map(([line]): Call => [line, ['yaml', ...documentFormats]]);
     const run = runOn(etcd, '--user=reader:reader');
-    await checkCalls([...calls, ['watch / --seconds 1']], run, judgeIncomplete(/can read only a part/));
+    await checkCalls(
+      [...calls, ['watch / --seconds 1', ['html', 'yaml']]],
+      run,
+      judgeIncomplete(/can read only a part/),
+    );
   });
 
   it('says that an object is encrypted', async () => {
@@ -223,9 +229,10 @@ describe('an incomplete answer in every command and format @slow', function () {
       return hasCompacted ? ended : undefined;
     };
     const calls: readonly Call[] = [
-      ['get cm -n shop', ['jsonpath', 'yaml', 'etcdctl-json', ...documentFormats]],
+      // A listing reads its first 10,000 names again after a compaction, so nothing is missing of those.
+      ['get cm -n shop', ['name', 'jsonpath', 'yaml', 'etcdctl-json', ...documentFormats]],
       ['get /registry/configmaps/ --prefix'],
-      ['list /registry/ --recursive', ['table', 'json', 'yaml', ...documentFormats]],
+      ['list /registry/ --recursive', ['wide', 'table', 'json', 'yaml', ...documentFormats]],
       ['search missing', documentFormats],
       ['search missing --in values', documentFormats],
       ['space', documentFormats],
@@ -282,12 +289,12 @@ describe('fields that etcdscope cannot name @slow', function () {
       ['export /registry/pods/', ['json', 'jsonl', 'script', 'table', ...documentFormats]],
       ['manifests /registry/'],
       ['search nginx --in values', ['name']],
-      ['search spec.containers.image=nginx --in fields'],
+      ['search spec.containers.image=nginx --in fields', ['name']],
       [`history ${pod}`],
       ['history /registry/ --all'],
       [`blame ${pod}`],
       [`why ${pod}`],
-      ['changes --all'],
+      ['changes --since 3'],
       ['watch /registry/ --since 1 --seconds 1', ['html', 'yaml']],
     ];
     const run = runOn(await startNewerCluster());

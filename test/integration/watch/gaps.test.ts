@@ -154,18 +154,6 @@ describe('a watch that loses writes @slow', function () {
     assert.equal((await resumed.interrupt()).code, 0);
   });
 
-  it('exits with 1 if the table of get -w was not live all the time', async () => {
-    const { write, endpoints, disconnect } = await startCluster();
-    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } };
-    await write('put', '/registry/namespaces/shop', JSON.stringify(namespace));
-    const watch = startWatch('get', 'ns', '-w', endpoints);
-    await watch.until('shop');
-    disconnect();
-    await watch.until('UTC');
-    const { code, stderr } = await watch.interrupt();
-    assert.deepEqual([code, /Changes can be missing/.test(stderr)], [1, true]);
-  });
-
   it('ends with a gap if the cluster is restored', async () => {
     const etcd = await startRestorableEtcd();
     undoAtEnd(() => etcd.stop());

@@ -12,6 +12,7 @@ import type { DecodedValue } from '../../../kubernetes/decodedValue';
 import { equalJson, fieldAt, type JsonObject, listAt, objectsAt, textAt, timeAt } from '../../../kubernetes/json';
 import { type ObjectClass, resourceNameOf } from '../../../kubernetes/registryPath';
 import { shownValue, wholeObject } from '../../../kubernetes/shownValue';
+import { differInUnknownFields } from '../../../kubernetes/unnamedFields';
 import { writeOrigin } from '../../../kubernetes/writeOrigin';
 import { containerKinds, systemWriter } from '../../alarmingChanges';
 import { type Change, maxTemporary, periodicTimes, spanning } from './change';
@@ -80,7 +81,8 @@ export function takeObject(facts: TimelineFacts, subject: Subject, write: Histor
     return;
   }
   const decoded = write.action === 'created' ? decodeCreated(place, value) : decodedIn(value, fieldsFor.comparison);
-  const before = objectIn(old, fieldsFor.comparison);
+  const former = decodedIn(old, fieldsFor.comparison);
+  const before = wholeObject(former);
   const after = wholeObject(decoded);
   const object = after ?? before;
   const kind = kindOf(place, textAt(object, 'kind'));
@@ -97,7 +99,7 @@ export function takeObject(facts: TimelineFacts, subject: Subject, write: Histor
   } else if (!old || !value) {
     takeUnknownChange(seen, writeOrigin({ after: decoded, isNew: false }));
   } else {
-    takeChange(seen, old, value);
+    takeChange(seen, old, value, differInUnknownFields(former, decoded));
     return;
   }
   subject.changedAt = facts.momentOf(write);
@@ -325,9 +327,10 @@ function addsFinalizer({ facts, write, before, after }: ObjectWrite): boolean {
 
 type ChangedPart = ReturnType<typeof changedPart>;
 
-function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void {
+/** @param hasUnnamedChange True if a field outside of the status differs that neither decoded object has. */
+function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array, hasUnnamedChange: boolean): void {
   const { facts, subject, write, before, after } = seen;
-  const part = before && after ? changedPart(before, after) : 'content';
+  const part = before && after && !hasUnnamedChange ? changedPart(before, after) : 'content';
   if (countsAsStatus(seen, part)) {
     takeStatus(facts, subject, write);
     return;
