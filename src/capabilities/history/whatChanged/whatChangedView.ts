@@ -587,7 +587,7 @@ export function uncheckedTexts({ hasUnchecked, hasUnreadable }: Timeline): reado
   return presentItems([
     hasUnchecked && l10n.t('Problems can be missing: there are too many objects or warnings to check each of them.'),
     hasUnreadable &&
-      l10n.t('Problems can be missing: some objects are encrypted, compressed or corrupted, and were not checked.'),
+      l10n.t('Problems can be missing: the values of some objects cannot be read.'),
   ]);
 }
 

@@ -72,7 +72,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     });
     context.unnamedFields?.add(focus, listUnnamedFields(decoded));
     if (!state) {
-      context.completeness?.omit(l10n.t('The object is encrypted, compressed or corrupted, and was not checked.'));
+      context.completeness?.omit(l10n.t('The value of the object cannot be read.'));
     }
     const kind = kindOfKey(object, textAt(state, 'kind'));
     const objects = new ObjectReader(source.reader, context.signal);

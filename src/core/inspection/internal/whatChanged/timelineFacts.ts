@@ -223,7 +223,7 @@ export class TimelineFacts {
   prunedProblems = 0;
   /** True if a limit has kept an object or a warning from being checked, so that a problem can be missing. */
   hasUnchecked = false;
-  /** True if an object that can be unhealthy could not be read. */
+  /** True if a built-in object that can be unhealthy could not be read. */
   hasUnreadable = false;
   private readonly groups = createCache<{ readonly change: Change; readonly count: number }>(2 * mebibyte);
   /** The filter by resource. */
@@ -362,10 +362,8 @@ export class TimelineFacts {
 
   /** Notes an object whose value is encrypted, compressed or corrupted. */
   noteUnreadable(place: RegistryKey): void {
-    const { focus, namespace } = this.options;
-    // Many clusters encrypt some custom resources. Whether those are healthy says nothing about a different object.
-    const isUnrelated = focus !== undefined && namespace === undefined && place.what === 'customResource';
-    this.hasUnreadable ||= this.isWanted(place) && !isUnrelated;
+    // Custom resources are usually encrypted because they are secrets, and not all of them have a status.
+    this.hasUnreadable ||= this.isWanted(place) && place.what !== 'customResource';
   }
 
   /** Returns true if an object matches the filters by namespace and resource. */
