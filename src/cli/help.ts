@@ -198,7 +198,7 @@ Its other global options work too, or a message says why not.
 
 Exit codes:
   0  good
-  1  a check failed, a key does not exist, nothing was found, or diff differs
+  1  a check failed, a key does not exist, nothing was found, diff differs, or the answer is incomplete
   2  an error, also if the cluster cannot be reached or a change is not confirmed
   130  interrupted
 `;

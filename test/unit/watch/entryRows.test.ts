@@ -165,6 +165,16 @@ describe('the rows of a watch', () => {
     ]);
   });
 
+  it('exports a gap as a line between the events', async () => {
+    const gap: ListEntry = { kind: 'mark', id: 1, time, mark: { what: 'gap', from: 3n, to: 9n } };
+    const lines: unknown[] = [];
+    for await (const line of exportLines([gap], tools, registryPrefixes)) {
+      lines.push(JSON.parse(line));
+    }
+    const incomplete = ['Gap: revisions 3 to 9 were compacted, so events can be missing'];
+    assert.deepEqual(lines, [{ type: 'gap', fromRevision: '3', toRevision: '9', incomplete }]);
+  });
+
   it('say that this window wrote, whatever the managers in the value are', async () => {
     const managedFields = [{ manager: 'lab-loader', operation: 'Update', time: '2026-01-01T00:00:00Z' }];
     const restored = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { managedFields } });
