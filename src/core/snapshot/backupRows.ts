@@ -210,6 +210,31 @@ export function estimateBackupTime({ name, modifiedAt }: Pick<BackupFile, 'name'
   return modifiedAt !== undefined && time + tolerance < modifiedAt ? time : modifiedAt;
 }
 
+/**
+ * Returns when a backup was saved according to its name: the latest time that the name can mean, in UTC or in the time
+ * zone of this machine, and how long before that it can have been. All numbers are milliseconds. Returns undefined if
+ * the name has no time, or one at which the file existed already.
+ * @param estimate The result of {@link estimateBackupTime}.
+ */
+export function findNamedSpan(
+  name: string,
+  estimate: number,
+): { readonly end: number; readonly length: number } | undefined {
+  const { time, tolerance } = readTimeInName(name);
+  if (Number.isNaN(time) || time > estimate + Math.max(tolerance, hour) + hour) {
+    return undefined;
+  }
+  const behindUtc = tolerance === 0 ? 0 : Math.max(0, new Date(time).getTimezoneOffset() * 60_000);
+  const length = tolerance === dayTolerance ? 24 * hour : 0;
+  return { end: time + behindUtc + length, length };
+}
+
+/** Returns true if the names of two files of one job show that the first was saved before the second. */
+export function isNamedEarlier(one: Pick<BackupFile, 'name'>, other: Pick<BackupFile, 'name'>): boolean {
+  const isSameSeries = nameBackupSeries(one) === nameBackupSeries(other);
+  return isSameSeries && readTimeInName(one.name).time < readTimeInName(other.name).time;
+}
+
 /** `time` is NaN if there is none. */
 function readTimeInName(name: string): { readonly time: number; readonly tolerance: number } {
   // k3s, RKE2 and Gardener end a name with seconds since 1970.

@@ -11,6 +11,8 @@ import {
   schedules,
   systemdFiles,
 } from '#capabilities/backups/index';
+import { storesKubernetes } from '#capabilities/knownRegistries';
+import { presentItems } from '#core/base/collections';
 import { numberText } from '#report/messageText';
 import { readableReader } from '../shared/connections/connectedSource';
 import { chooseCluster } from '../shared/dialogs/chooseConnection';
@@ -24,8 +26,10 @@ export async function scheduleBackups(services: Services, target: unknown): Prom
   if (!connection) {
     return;
   }
-  const { configuration } = connection;
-  const systems = [
+  const { configuration, source } = connection;
+  // A cluster that is down can be scheduled as well. It then gets all choices.
+  const hasKubernetes = (source && (await storesKubernetes(source.wholeReader).catch(() => undefined))) ?? true;
+  const systems = presentItems([
     {
       label: l10n.t('systemd Timer'),
       detail: l10n.t('A script, a service and a timer for a machine of the cluster'),
@@ -36,12 +40,12 @@ export async function scheduleBackups(services: Services, target: unknown): Prom
       detail: l10n.t('A script for a machine of the cluster, and a line for cron'),
       files: cronFiles,
     },
-    {
+    hasKubernetes && {
       label: l10n.t('Kubernetes CronJob'),
       detail: l10n.t('For a control plane that was set up with kubeadm'),
       files: async (plan: BackupPlan) => cronJobFiles(plan, await findEtcd(services, configuration.id)),
     },
-  ];
+  ]);
   const system = await showQuickPick(systems, { title, placeHolder: l10n.t('Choose what runs the backups') });
   const times = [
     { label: l10n.t('Daily at 02:30'), schedule: schedules.daily },
@@ -49,16 +53,24 @@ export async function scheduleBackups(services: Services, target: unknown): Prom
     { label: l10n.t('Hourly'), schedule: schedules.hourly },
   ].map(time => ({ ...time, description: l10n.t('keeps {0} backups', numberText(time.schedule.keep)) }));
   const time = system && (await showQuickPick(times, { title, placeHolder: l10n.t('Choose when to save a backup') }));
+  if (!time) {
+    return;
+  }
+  const savesPki = hasKubernetes ? await askToSavePki(title) : false;
+  if (savesPki !== undefined) {
+    await openFiles(
+      await system.files({ connection: configuration, schedule: time.schedule, savesPki, hasKubernetes }),
+    );
+  }
+}
+
+/** Returns undefined if the user cancels. */
+async function askToSavePki(title: string): Promise<boolean | undefined> {
   const contents = [
     { label: l10n.t('Only Snapshots'), savesPki: false },
     { label: l10n.t('Also the Keys of kubeadm'), detail: pkiWarning(), savesPki: true },
   ];
-  const content = time && (await showQuickPick(contents, { title, placeHolder: l10n.t('Choose what to save') }));
-  if (content) {
-    await openFiles(
-      await system.files({ connection: configuration, schedule: time.schedule, savesPki: content.savesPki }),
-    );
-  }
+  return (await showQuickPick(contents, { title, placeHolder: l10n.t('Choose what to save') }))?.savesPki;
 }
 
 /** Returns the version of etcd and the image of its pods. Never throws. */

@@ -104,14 +104,30 @@ describe('snapshot check @oldEtcd', function () {
   });
 
   it('passes only with all that a restore requires, and says what it could not check', async () => {
-    await expectOutput('snapshot check good.db', /^0 .*Not checked: Cluster, Encryption keys, CA and sa.key, Size/s);
+    await expectOutput(
+      'snapshot check good.db',
+      /^0 .*encryption keys were not checked.*Not checked: Cluster, Encryption keys, CA and sa.key, Size/s,
+    );
     await expectOutput(
       `snapshot check good.db ${ofCluster()} --encryption-configuration token`,
       /^0 .*✓ The newest backup is recent and intact.*No restore was tried/s,
     );
-    await expectOutput('snapshot check good.db --endpoints 127.0.0.1:1', /^0 .*Cluster +\? Not checked/s);
+    await expectOutput(
+      'snapshot check good.db --endpoints 127.0.0.1:1',
+      /^1 .*not be compared with the cluster.*Cluster +\? Not checked/s,
+    );
     await expectOutput('snapshot check good.db --max-age 30m', /^1 .*too old.*by its content/s);
     await expectOutput('snapshot check good.db --max-age soon', /^2 --max-age is not valid/);
+  });
+
+  it('fails in every format if a requested check did not run', async () => {
+    const drill = 'snapshot check good.db --drill';
+    await expectOutput(`${drill} -o json`, /^1 .*"incomplete": \[\s+"etcd and.*"isRequired": true/s, { PATH: folder });
+    await expectOutput(`${drill} -o junit`, /^1 .*failures="1".*<failure message=".*drill did not/s, { PATH: folder });
+    await expectOutput('snapshot check good.db --pki .', /^1 .*a requested check did not run.*require the token/s);
+    const connection = { name: 'a', endpoints: etcd.endpoints, encryptionConfigurationFile: join(folder, 'gone') };
+    await write('gone.json', JSON.stringify({ 'etcdscope.connections': [connection] }));
+    await expectOutput('snapshot check good.db -c a --settings gone.json', /^1 .*unknown whether the API servers/s);
   });
 
   it('names the reason for each bad file, and the newest good one', async () => {
@@ -238,8 +254,9 @@ describe('snapshot check @oldEtcd', function () {
     const { etcd: server, etcdctl, etcdutl = etcdctl } = etcd.binaries;
     const environment = { PATH: [server, etcdutl].map(dirname).join(delimiter), ETCD_NAME: 'other' };
     await expectOutput('snapshot check good.db --drill', /^0 .*served the same 5 keys/s, environment);
-    await expectOutput('snapshot check good.db --drill', /^0 .*Drill +\? Not checked: etcd and/s, { PATH: folder });
-    await expectOutput('snapshot check good.db --drill --fail-on warning', /^1 /, { PATH: folder });
+    await expectOutput('snapshot check good.db --drill', /^1 .*drill did not run.*Drill +\? Not checked: etcd and/s, {
+      PATH: folder,
+    });
     await withEtcd({ auth: { rootPassword: password } }, async ({ etcd: locked }) => {
       await locked.etcdctl(['put', 'a', 'b']);
       await write('locked.db', await save(locked));
@@ -277,6 +294,7 @@ describe('snapshot check @oldEtcd', function () {
       });
       await expectOutput(health, expected);
     }
+    await expectOutput(`snapshot check ${ofCluster()} --drill`, /^1 .*not verified.*Name the folder/s);
     await write('named/a.db', Buffer.from(good).fill(0, good.length - 32));
     await write(
       'settings.json',

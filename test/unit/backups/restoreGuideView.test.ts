@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { ClusterRestoreGuide } from '#capabilities/backups/restoreGuide/clusterRestoreGuide';
 import { restoreGuideView } from '#capabilities/backups/restoreGuide/restoreGuideView';
-import { describePlaintextNeed, sampleEncryptedValues } from '#capabilities/backups/restoreGuide/snapshotNeeds';
+import { describePlaintextNeed, readSnapshotNeeds } from '#capabilities/backups/restoreGuide/snapshotNeeds';
 import { bytesFromText } from '#core/base/bytes';
 import { describeSnapshot } from '#core/snapshot/openSnapshot';
 import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
@@ -70,7 +70,7 @@ describe('a restore plan in words', () => {
     const textWith = async (key: string) => {
       const reader = new MemoryReader();
       reader.put([key, bytesFromText('{}')]);
-      return textOf({ plaintextNeed: describePlaintextNeed(await sampleEncryptedValues(reader, undefined)) });
+      return textOf({ plaintextNeed: describePlaintextNeed(await readSnapshotNeeds(reader, undefined)) });
     };
     assert.match(await textWith('/registry/secrets/shop/a'), /need the identity provider/);
     assert.doesNotMatch(await textWith('/registry/configmaps/shop/a'), /identity provider/);

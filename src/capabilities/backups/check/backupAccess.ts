@@ -5,10 +5,24 @@ import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { ClusterSource } from '../../source';
 
 export interface BackupCheck {
-  readonly id: 'age' | 'integrity' | 'cluster' | 'size' | 'release' | 'alarms' | 'encryption' | 'pki' | 'drill';
+  readonly id:
+    | 'newest'
+    | 'age'
+    | 'integrity'
+    | 'cluster'
+    | 'size'
+    | 'release'
+    | 'alarms'
+    | 'encryption'
+    | 'pki'
+    | 'drill';
   /** `bad` makes the backup too old or unusable. */
   readonly level: 'good' | 'warning' | 'bad' | 'unknown';
   readonly sentence: string;
+  /** Only for `unknown`: true if the check has run and found no problem, but could not cover everything. */
+  readonly isPartial?: boolean;
+  /** Only for `unknown`: true if the backup does not pass without this check. */
+  readonly isRequired?: boolean;
 }
 
 export type Judgment = Omit<BackupCheck, 'id'>;
@@ -23,6 +37,8 @@ export interface Expectations {
   readonly pki?: string | undefined;
   /** Present to restore it on trial, with the login for a backup that requires one. */
   readonly drill?: DrillLogin | undefined;
+  /** True if the name of the file does not show that it is recent. */
+  readonly needsTime?: boolean;
 }
 
 export interface DrillLogin {
@@ -34,6 +50,8 @@ export interface Examination {
   readonly checks: readonly BackupCheck[];
   /** By its content, in milliseconds since 1970. */
   readonly time?: number | undefined;
+  /** True if its content has no time, but the cluster has not changed since. */
+  readonly isCurrent?: boolean;
 }
 
 /**

@@ -9,12 +9,21 @@ import { sentencesOf } from '#report/sentences';
 import { goodIfSeen, type Verdict } from '#report/verdict';
 import { utcTimeText } from '../../timeSpanTexts';
 import type { BackupCheck } from './backupAccess';
-import { type BackupSurvey, type CheckedBackup, describeFileState, isExamined, isUsable } from './surveyBackups';
+import { listUnsettled } from './requiredChecks';
+import {
+  type BackupSurvey,
+  type CheckedBackup,
+  describeFileState,
+  isExamined,
+  isUsable,
+  nameLocationText,
+} from './surveyBackups';
 
 /** `openBackup` has the location of a file. */
 export type BackupsButton = PlainButton<'setLocation' | 'setPki' | 'drill'> | ButtonAbout<'openBackup', string>;
 
 const checkNames = (): Readonly<Record<BackupCheck['id'], string>> => ({
+  newest: l10n.t('Newer backups'),
   age: l10n.t('Age'),
   integrity: l10n.t('Integrity'),
   cluster: l10n.t('Cluster'),
@@ -30,8 +39,15 @@ export function findNewest({ rows }: BackupSurvey): CheckedBackup | undefined {
   return rows.find(({ checks }) => checks.length > 0);
 }
 
-export function findNewestGood({ rows, locations }: BackupSurvey): CheckedBackup | undefined {
-  return rows.find(row => isUsable(row) && (isExamined(row) || locations.length === 0));
+/** Returns the newest backup that was read, and that nothing but its age speaks against. */
+function findNewestIntact({ rows }: BackupSurvey): CheckedBackup | undefined {
+  return rows.find(row => isUsable(row) && isExamined(row));
+}
+
+/** Returns the newest backup that has passed all required checks of its content. */
+export function findNewestGood({ rows }: BackupSurvey): CheckedBackup | undefined {
+  const isSettled = (row: CheckedBackup) => listUnsettled(row).every(({ id }) => id === 'age' || id === 'newest');
+  return rows.find(row => isUsable(row) && isExamined(row) && isSettled(row));
 }
 
 /** What makes a backup unusable comes before its age. */
@@ -65,25 +81,36 @@ export function judgeBackups(survey: BackupSurvey): Verdict {
       detail: `${detail} ${describeFallback(survey)}`,
     };
   }
-  if (worst) {
-    return worst.level === 'bad' && (newest.time ?? 0) <= survey.takenAt
-      ? { level: 'bad', sentence: l10n.t('The newest backup is too old'), detail }
-      : {
-          level: worst.level === 'bad' ? 'bad' : 'warning',
-          sentence: l10n.t('The newest backup needs attention'),
-          detail,
-        };
+  if (worst?.level === 'bad') {
+    const isInFuture = (newest.time ?? 0) > survey.takenAt;
+    const sentence = isInFuture ? l10n.t('The newest backup needs attention') : l10n.t('The newest backup is too old');
+    return { level: 'bad', sentence, detail };
   }
-  const unknown = newest.checks.filter(({ level }) => level === 'unknown');
   if (!isExamined(newest)) {
-    const reason = unknown.find(({ id }) => id === 'integrity')?.sentence;
+    const reason = newest.checks.find(({ id }) => id === 'integrity')?.sentence;
     return {
       level: 'information',
       sentence: l10n.t('The newest backup is not verified'),
       detail: `${labelBackup(newest, survey)}: ${reason}`,
     };
   }
-  const notChecked = l10n.t('Not checked: {names}.', { names: unknown.map(({ id }) => checkNames()[id]).join(', ') });
+  const [unsettled] = listUnsettled(newest);
+  if (unsettled) {
+    return {
+      level: 'warning',
+      sentence: describeUnsettled(unsettled),
+      detail: `${labelBackup(newest, survey)}: ${unsettled.sentence}`,
+    };
+  }
+  const keys = newest.checks.find(({ id, level }) => id === 'encryption' && level === 'unknown');
+  if (worst) {
+    const sentence =
+      keys && !keys.isPartial
+        ? l10n.t('The newest backup needs attention, and its encryption keys were not checked')
+        : l10n.t('The newest backup needs attention');
+    return { level: 'warning', sentence, detail };
+  }
+  const unknown = newest.checks.filter(({ level }) => level === 'unknown');
   return goodIfSeen(
     unknown.length === 0,
     newest.checks.some(({ id }) => id === 'drill')
@@ -93,22 +120,48 @@ export function judgeBackups(survey: BackupSurvey): Verdict {
           detail: `${labelBackup(newest, survey)}. ${l10n.t('No restore was tried: a drill does that.')}`,
         },
     {
-      // A job that relies on these must be able to notice that they no longer run.
-      level: unknown.some(({ id }) => id === 'drill' || id === 'age') ? 'warning' : 'information',
-      sentence: l10n.t('The newest backup is intact, but not everything was checked'),
-      detail: `${labelBackup(newest, survey)}. ${notChecked}`,
+      level: 'information',
+      sentence: describeOptional(keys),
+      detail: presentItems([`${labelBackup(newest, survey)}.`, listNotChecked(unknown)]).join(' '),
     },
   );
 }
 
-function nameLocationText(): string {
-  return l10n.t(
-    'Name the folder of the backups as "backups" in the connection, or run: etcdscope snapshot check HOST:/FOLDER',
-  );
+/** Returns the headline for a required check that has no result. */
+function describeUnsettled({ id }: BackupCheck): string {
+  const sentences: Partial<Record<BackupCheck['id'], string>> = {
+    newest: l10n.t('It is unknown which backup is the newest'),
+    age: l10n.t('The newest backup is intact, but its age is unknown'),
+    cluster: l10n.t('The newest backup is intact, but it could not be compared with the cluster'),
+    encryption: l10n.t('The newest backup is intact, but it is unknown whether the API servers can read it'),
+    drill: l10n.t('The newest backup is intact, but the drill did not run'),
+  };
+  return sentences[id] ?? l10n.t('The newest backup is intact, but a requested check did not run');
 }
 
-function labelBackup({ name, time }: CheckedBackup, { takenAt }: BackupSurvey): string {
-  return time === undefined ? shortened(name) : `${shortened(name)} (${ageText(time, takenAt)})`;
+/** Returns the headline for checks that nobody has asked for. @param keys The check of the keys, if it is among them. */
+function describeOptional(keys: BackupCheck | undefined): string {
+  if (!keys) {
+    return l10n.t('The newest backup is intact, but not everything was checked');
+  }
+  return keys.isPartial
+    ? l10n.t('The newest backup is intact, but its encryption keys were only partly checked')
+    : l10n.t('The newest backup is intact, but its encryption keys were not checked');
+}
+
+function listNotChecked(unknown: readonly BackupCheck[]): string | undefined {
+  const names = unknown.filter(({ isPartial }) => !isPartial).map(({ id }) => checkNames()[id]);
+  return names.length > 0 ? l10n.t('Not checked: {names}.', { names: names.join(', ') }) : undefined;
+}
+
+/** Returns true unless only the date of its file says how old a backup is. */
+export function hasKnownAge({ checks, isCurrent }: CheckedBackup): boolean {
+  return !isCurrent && !checks.some(({ id, level }) => id === 'age' && level === 'unknown');
+}
+
+function labelBackup(row: CheckedBackup, { takenAt }: BackupSurvey): string {
+  const { name, time } = row;
+  return time === undefined || !hasKnownAge(row) ? shortened(name) : `${shortened(name)} (${ageText(time, takenAt)})`;
 }
 
 function describeFallback(survey: BackupSurvey): string {
@@ -116,22 +169,29 @@ function describeFallback(survey: BackupSurvey): string {
   if (good) {
     return l10n.t('The newest good one is {0}.', labelBackup(good, survey));
   }
+  const intact = findNewestIntact(survey);
+  if (intact) {
+    return l10n.t('The newest intact one is {0}, but not all of its checks have run.', labelBackup(intact, survey));
+  }
   return survey.rows.some(row => row.isBackup && !isExamined(row))
     ? l10n.t('No good one was found, but not all older ones were read.')
     : l10n.t('There is no good one.');
 }
 
-/** Returns true if it is known whether there is a usable backup. */
-export function isAnswered(survey: BackupSurvey): boolean {
+/** Returns why it is unknown whether the newest backup passes, as sentences; empty if that is known. */
+export function listOpenQuestions(survey: BackupSurvey): readonly string[] {
   const newest = findNewest(survey);
-  const hasLocation = survey.locations.length > 0;
-  return newest ? isExamined(newest) || !hasLocation : hasLocation;
+  if (!newest) {
+    return survey.locations.length > 0 ? [] : [judgeBackups(survey).sentence];
+  }
+  return listUnsettled(newest).map(({ sentence }) => sentence);
 }
 
 export function backupsView(survey: BackupSurvey): ReportView<BackupsButton> {
   const { locations, rows, takenAt } = survey;
   const newest = findNewest(survey);
   const good = findNewestGood(survey);
+  const fallback = good ?? findNewestIntact(survey);
   const hasLocation = locations.length > 0;
   const lacks = (wanted: BackupCheck['id']) =>
     newest?.checks.some(({ id, level }) => id === wanted && level !== 'good');
@@ -150,7 +210,9 @@ export function backupsView(survey: BackupSurvey): ReportView<BackupsButton> {
     ],
     sections: presentItems([
       newest && checkSection(l10n.t('The Newest Backup'), newest),
-      good && good !== newest && checkSection(l10n.t('The Newest Good Backup'), good),
+      fallback &&
+        fallback !== newest &&
+        checkSection(good ? l10n.t('The Newest Good Backup') : l10n.t('The Newest Intact Backup'), fallback),
       rows.length > 0 && listSection(survey),
     ]),
     actions: [
@@ -161,12 +223,14 @@ export function backupsView(survey: BackupSurvey): ReportView<BackupsButton> {
   };
 }
 
-const markLevel = (level: BackupCheck['level']) =>
-  ({ good: '✓', warning: '▲', bad: '✕', unknown: `? ${l10n.t('Not checked')}:` })[level];
+function markCheck({ level, isPartial }: Pick<BackupCheck, 'level' | 'isPartial'>): string {
+  const unknown = isPartial ? l10n.t('Partly checked') : l10n.t('Not checked');
+  return { good: '✓', warning: '▲', bad: '✕', unknown: `? ${unknown}:` }[level];
+}
 
 function checkSection(title: string, { location, checks }: CheckedBackup): ReportSection {
   const rows = Object.entries(checkNames()).flatMap(([id, name]) =>
-    checks.filter(check => check.id === id).map(({ level, sentence }) => [[name], [`${markLevel(level)} ${sentence}`]]),
+    checks.filter(check => check.id === id).map(check => [[name], [`${markCheck(check)} ${check.sentence}`]]),
   );
   return { title, text: [{ code: location }], table: { rows } };
 }
@@ -201,9 +265,9 @@ function listSection({ rows, omitted, locations }: BackupSurvey): ReportSection<
 function describeRow(row: CheckedBackup): string {
   const worst = findWorst({ ...row, checks: row.checks.filter(({ id }) => id !== 'age') });
   if (worst) {
-    return `${markLevel(worst.level)} ${sentencesOf(worst.sentence)[0]}`;
+    return `${markCheck(worst)} ${sentencesOf(worst.sentence)[0]}`;
   }
   return isExamined(row)
-    ? `${markLevel('good')} ${l10n.t('Intact.')}`
+    ? `${markCheck({ level: 'good' })} ${l10n.t('Intact.')}`
     : (sentencesOf(describeFileState(row.state))[0] ?? '');
 }

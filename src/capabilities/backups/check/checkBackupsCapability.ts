@@ -1,7 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '#core/base/shape';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
-import { type BackupsButton, backupsView, findNewest, findNewestGood, isAnswered, judgeBackups } from './backupsView';
+import {
+  type BackupsButton,
+  backupsView,
+  findNewest,
+  findNewestGood,
+  judgeBackups,
+  listOpenQuestions,
+} from './backupsView';
 import { parseMaxAge } from './maxAge';
 import { type BackupSurvey, type SurveyRequest, surveyBackups, surveyRecords } from './surveyBackups';
 
@@ -42,9 +49,7 @@ export const checkBackupsCapability: Capability<'backups', ShapeType<typeof inpu
         ? await surveyRecords(cluster.reader, request)
         : await surveyBackups(access, locations, request);
     // A pipeline must not take the absence of an answer for a backup.
-    if (!isAnswered(survey)) {
-      completeness?.omit(judgeBackups(survey).sentence);
-    }
+    completeness?.omit(...listOpenQuestions(survey));
     return survey;
   },
   report: backupsView,

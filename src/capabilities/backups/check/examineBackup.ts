@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
-import { presentItems } from '#core/base/collections';
+import { throwIfUnexpected } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import { bootstrapPrefix, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
 import { collectMembers } from '#core/health/collectMembers';
@@ -9,17 +9,18 @@ import type { BackupChain } from '#core/snapshot/rebuildAccount';
 import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
 import { findDatabaseRelease, isOlderRelease } from '#core/snapshot/snapshotDescription';
 import { frontEnd } from '#report/frontEnd';
-import { keysText, numberText, shortened } from '#report/messageText';
-import { readConfiguration, readKeyFile } from '../../encryption/shared/readConfiguration';
+import { keysText, numberText } from '#report/messageText';
+import { readKeyFile } from '../../encryption/shared/readConfiguration';
 import { namespaceKeys } from '../../knownRegistries';
 import { timeOfRevision } from '../../revisionTimes';
 import { findRelation } from '../../sameCluster';
 import type { SnapshotSource } from '../../source';
-import { describePlaintextNeed, findMissingKeys } from '../restoreGuide/snapshotNeeds';
 import type { BackupCheck, BackupStorage, Examination, Expectations, Judgment } from './backupAccess';
-import { type BackupContent, inspectBackup } from './inspectBackup';
+import { type BackupContent, inspectBackup, readPublishedCa } from './inspectBackup';
+import { isCurrent } from './isCurrent';
 import { type JudgedBackup, judgeBackup } from './judgeBackup';
 import { judgeFailure } from './judgeFailure';
+import { judgeKeys, readGivenConfiguration } from './judgeKeys';
 import { judgeSavedPki, type PkiFiles } from './savedPki';
 
 /** A cluster rarely doubles between two backups. */
@@ -53,11 +54,8 @@ export async function examineBackup(
     cluster: () => judgeCluster(backup, description, content, expected, signal),
     size: () => judgeKeyCount(description, expected, signal),
     release: async () => (backup.file.kine ? undefined : judgeRelease(description, expected)),
-    encryption: () => judgeEncryption(backup, content, expected),
-    pki: async () =>
-      content.hasKubernetes
-        ? ((await judgeToken(backup, expected)) ?? judgeSavedPki(content, expected.pki ?? ownPki, storage, signal))
-        : undefined,
+    encryption: () => judgeKeys(backup.reader, content, expected, signal),
+    pki: () => judgePki(backup, content, { ...expected, ownPki }, storage, signal),
   };
   const checks = [...judged];
   for (const [id, judge] of Object.entries(judges)) {
@@ -67,7 +65,13 @@ export async function examineBackup(
     }
   }
   const time = chain?.time ?? (await timeOfRevision(backup.reader, backup.file.revision, { signal }))?.from;
-  return { description, checks, time };
+  const { cluster, needsTime } = expected;
+  if (time !== undefined || !needsTime || typeof cluster !== 'object') {
+    return { description, checks, time };
+  }
+  // If the cluster does not answer, the age stays unknown.
+  const isSame = await isCurrent(backup, cluster, signal).catch(error => void throwIfUnexpected(error, 'cancelled'));
+  return { description, checks, isCurrent: isSame === true };
 }
 
 async function judgeCluster(
@@ -152,52 +156,28 @@ function judgeRelease(description: SnapshotDescription, { cluster }: Expectation
     : { level: 'good', sentence: l10n.t('etcd {0} restores it. An older release may not.', release) };
 }
 
-async function judgeEncryption(
-  { reader }: SnapshotSource,
-  { samples, hasKubernetes }: BackupContent,
-  { keyFile }: Expectations,
+async function judgePki(
+  backup: SnapshotSource,
+  content: BackupContent,
+  { pki, keyFile, ownPki }: Expectations & Pick<BackupExtras, 'ownPki'>,
+  storage: BackupStorage,
+  signal: AbortSignal,
 ): Promise<Judgment | undefined> {
-  const names = samples.keyNames.map(shortened).join(', ');
-  const withoutKeys: Judgment = { level: 'good', sentence: l10n.t('It requires no keys: nothing in it is encrypted.') };
-  if (!names && !hasKubernetes) {
-    return undefined;
+  if (!content.hasKubernetes) {
+    return pki === undefined
+      ? undefined
+      : { level: 'unknown', sentence: l10n.t('The backup has no namespace kube-system, so no CA belongs to it.') };
   }
-  if (keyFile === undefined) {
-    const sentence = frontEnd.isTerminal
-      ? l10n.t('It requires these keys: {0}. Give your saved copy with --encryption-configuration.', names)
-      : l10n.t('It requires these keys: {0}. Choose your saved copy with Set EncryptionConfiguration.', names);
-    const judgment: Judgment = names ? { level: 'unknown', sentence } : withoutKeys;
-    return { ...judgment, sentence: presentItems([judgment.sentence, describePlaintextNeed(samples)]).join(' ') };
+  const ofToken = await judgeToken(backup, { keyFile });
+  if (ofToken) {
+    return ofToken;
   }
-  try {
-    const missing = await findMissingKeys(samples, await readConfiguration(keyFile, reader));
-    if (missing.length > 0) {
-      return {
-        level: 'bad',
-        sentence: l10n.t(
-          'With the given configuration, the API server cannot read it. Missing, or with a different secret: {0}.',
-          missing.map(shortened).join(', '),
-        ),
-      };
-    }
-  } catch (error) {
-    return names ? judgeFailure('bad', error) : withoutKeys;
-  }
-  if (!names) {
-    return withoutKeys;
-  }
-  return samples.hasKms
-    ? {
-        level: 'unknown',
-        sentence: l10n.t(
-          'The configuration has {0}, but the KMS plugin was not asked whether it still has its keys.',
-          names,
-        ),
-      }
-    : {
-        level: 'good',
-        sentence: l10n.t('The given keys decrypt the oldest and the newest value of each resource: {0}.', names),
-      };
+  const saved = pki ?? ownPki;
+  const publishedCa =
+    content.publishedCa === undefined && saved !== undefined && keyFile !== undefined
+      ? await readPublishedCa(backup.reader, await readGivenConfiguration(keyFile, backup.reader))
+      : content.publishedCa;
+  return judgeSavedPki({ ...content, publishedCa }, saved, storage, signal);
 }
 
 /** Returns undefined unless the backup is of k3s or RKE2. */

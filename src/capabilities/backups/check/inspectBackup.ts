@@ -1,7 +1,11 @@
 import { bytesFromText } from '#core/base/bytes';
+import { throwIfUnexpected } from '#core/base/errors';
+import { decryptAtRest } from '#core/encryption/decryptAtRest';
+import type { EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { knownRegistries, namespaceKeys } from '../../knownRegistries';
 import type { FileSource } from '../../source';
-import { type EncryptedSamples, sampleEncryptedValues } from '../restoreGuide/snapshotNeeds';
+import { readSnapshotNeeds, type SnapshotNeeds } from '../restoreGuide/snapshotNeeds';
 
 /**
  * What a snapshot has, and what it requires of the machines that restore it. A repair and a check of backups both
@@ -9,7 +13,7 @@ import { type EncryptedSamples, sampleEncryptedValues } from '../restoreGuide/sn
  */
 export interface BackupContent {
   readonly hasKubernetes: boolean;
-  readonly samples: EncryptedSamples;
+  readonly samples: SnapshotNeeds;
   /**
    * The value in which Kubernetes has published the certificate of its CA; undefined if there is none, or if it is
    * encrypted.
@@ -19,17 +23,25 @@ export interface BackupContent {
 
 /** Reads all values. @throws EtcdscopeError as the reader. */
 export async function inspectBackup({ reader }: FileSource, signal: AbortSignal): Promise<BackupContent> {
-  const samples = await sampleEncryptedValues(reader, signal);
-  const [registry = '/registry'] = await knownRegistries(reader);
-  const { keyValues } = await reader.range({
-    key: bytesFromText(`${registry}/configmaps/kube-system/kube-root-ca.crt`),
-  });
-  const published = Buffer.from(keyValues[0]?.value ?? []).toString('latin1');
   return {
-    samples,
+    samples: await readSnapshotNeeds(reader, signal),
     hasKubernetes: (await namespaceKeys(reader, 'kube-system', '')).length > 0,
-    publishedCa: published.includes('BEGIN CERTIFICATE') ? published : undefined,
+    publishedCa: await readPublishedCa(reader),
   };
+}
+
+/** See {@link BackupContent.publishedCa}. @param configuration Decrypts the value. */
+export async function readPublishedCa(
+  reader: KeyspaceReader,
+  configuration: EncryptionConfiguration = { entries: [] },
+): Promise<string | undefined> {
+  const [registry = '/registry'] = await knownRegistries(reader);
+  const key = bytesFromText(`${registry}/configmaps/kube-system/kube-root-ca.crt`);
+  const [stored] = (await reader.range({ key })).keyValues;
+  const opened =
+    stored && (await decryptAtRest(key, stored.value, configuration).catch(error => void throwIfUnexpected(error)));
+  const published = Buffer.from(opened?.plaintext ?? []).toString('latin1');
+  return published.includes('BEGIN CERTIFICATE') ? published : undefined;
 }
 
 /** Returns true if a certificate, in PEM, is known not to be that of the CA of a backup. */

@@ -82,7 +82,7 @@ function judgeFiles(content: BackupContent, files: PkiFiles, location: string): 
     ? {
         level: 'unknown',
         sentence: l10n.t(
-          'A CA with its key, and an sa.key, are in {0}. The backup does not show whether they are its own.',
+          'A CA with its key, and an sa.key, are in {0}. The backup does not show whether they are its own. If its ConfigMaps are encrypted, also give the EncryptionConfiguration.',
           location,
         ),
       }

@@ -5,21 +5,28 @@ import { presentItems } from '#core/base/collections';
 import { hasCode, throwIfUnexpected } from '#core/base/errors';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import {
+  type BackupFile,
   type BackupFileState,
   type BackupRow,
+  isListedIncrement,
+  isNamedEarlier,
   listBackupRows,
   nameBackupSeries,
   newestBackupFirst,
 } from '#core/snapshot/backupRows';
 import { isUnsupportedFormat } from '#core/snapshot/fileFormat';
-import { bytesText, durationText } from '#report/messageText';
+import { bytesText } from '#report/messageText';
 import type { BackupAccess, BackupCheck, Examination, Expectations, Judgment } from './backupAccess';
+import { clockTolerance, isRecentByName, judgeAge, judgeAgeOfFile } from './judgeAge';
 import { judgeFailure } from './judgeFailure';
 import { readBackupRecords } from './recordedBackups';
+import { markRequired } from './requiredChecks';
 
 export interface CheckedBackup extends BackupRow {
   /** Empty if nothing is known but its row. */
   readonly checks: readonly BackupCheck[];
+  /** True if the cluster has not changed since. Its `time` is then only the date of its file. */
+  readonly isCurrent?: boolean | undefined;
 }
 
 export interface BackupSurvey {
@@ -47,8 +54,6 @@ export interface SurveyRequest extends Expectations {
  */
 const maxExamined = 5;
 const maxOpened = 20;
-/** Milliseconds by which the clocks of two machines can differ. */
-const clockTolerance = 5 * 60_000;
 /** A defragmentation often frees half of a database. */
 const minShareOfBytes = 1 / 3;
 
@@ -84,16 +89,13 @@ export async function surveyBackups(
   const listed = listBackupRows(listings.flatMap(({ files }) => files));
   const rows: CheckedBackup[] = [];
   const opened: CheckedBackup[] = [];
+  let hasSkipped = false;
   for (const [index, row] of listed.entries()) {
     const examined = opened.filter(({ isBackup }) => isBackup);
-    // The content of a usable one can be much older than its file. Then this one can be the newest.
-    const isSettled = rows.some(
-      each =>
-        each.isBackup &&
-        isUsable(each) &&
-        (each.time ?? takenAt) + (isTooOld(each) ? 0 : clockTolerance) >= (row.time ?? 0),
-    );
-    if (!row.isBackup || isSettled || examined.length >= maxExamined || opened.length >= maxOpened) {
+    const isCandidate = row.isBackup && !rows.some(each => isKnownToBeNewer(each, row, takenAt));
+    const isOverLimit = examined.length >= maxExamined || opened.length >= maxOpened;
+    if (!isCandidate || isOverLimit) {
+      hasSkipped ||= isCandidate;
       rows.push({ ...row, checks: [] });
       continue;
     }
@@ -103,12 +105,44 @@ export async function surveyBackups(
       opened.push(checked);
     }
   }
+  const [newest, ...others] = putNewestFirst(rows);
+  const isInDoubt = newest && (hasSkipped || listings.some(listing => mayOmitNewer(listing, newest, takenAt)));
+  const checked = presentItems([isInDoubt ? doubtNewest(newest) : newest, ...others]);
   return {
     locations,
-    rows: putNewestFirst(rows),
+    rows: checked.map(row => ({ ...row, checks: markRequired(row.checks, request) })),
     omitted: listings.reduce((sum, { omitted }) => sum + omitted, 0),
     takenAt,
   };
+}
+
+/** The content of a usable backup can be much older than its file. Then a file with an earlier date can be newer. */
+function isKnownToBeNewer(checked: CheckedBackup, other: Pick<BackupRow, 'name' | 'time'>, now: number): boolean {
+  if (!checked.isBackup || checked.checks.length === 0 || !isUsable(checked)) {
+    return false;
+  }
+  const latest = (checked.time ?? now) + (isTooOld(checked) ? 0 : clockTolerance);
+  return latest >= (other.time ?? 0) || (!isTooOld(checked) && isNamedEarlier(other, checked));
+}
+
+/** A listing omits the files with the earliest dates. After a copy, these need not be the oldest backups. */
+function mayOmitNewer(
+  { files, omitted }: { readonly files: readonly BackupFile[]; readonly omitted: number },
+  newest: CheckedBackup,
+  now: number,
+): boolean {
+  const dates = files.filter(file => !isListedIncrement(file)).map(({ modifiedAt }) => modifiedAt ?? now);
+  return omitted > 0 && !isKnownToBeNewer(newest, { name: '', time: Math.min(...dates) }, now);
+}
+
+function doubtNewest(row: CheckedBackup): CheckedBackup {
+  if (row.checks.length === 0 || !isUsable(row)) {
+    return row;
+  }
+  const sentence = l10n.t(
+    'A file that was not read can be a newer backup, because the dates of the files are later than their content. Name the newest file itself, or keep the dates when you copy backups, as cp -p does.',
+  );
+  return { ...row, checks: [{ id: 'newest', level: 'unknown', sentence }, ...row.checks] };
 }
 
 /** Those that were checked stay above the others, whose times are less certain. */
@@ -127,14 +161,15 @@ async function checkRow(
   if (!examination) {
     return { ...row, state: 'foreign', isBackup: false, checks: [] };
   }
-  const { time = row.time, checks } = examination;
-  const age = judgeAge(
-    time,
-    request.maxAge,
-    examination.time === undefined ? l10n.t('by the name or the date of its file') : l10n.t('by its content'),
-  );
+  const { time = row.time, checks, isCurrent } = examination;
+  const age = judgeAgeOfFile(row, examination, request.maxAge);
   const isSizeJudged = checks.some(({ id, level }) => id === 'size' || (id === 'integrity' && level === 'bad'));
-  return { ...row, time, checks: presentItems([age, ...checks, !isSizeJudged && judgeFileSize(row, older)]) };
+  return {
+    ...row,
+    time,
+    isCurrent,
+    checks: presentItems([age, ...checks, !isSizeJudged && judgeFileSize(row, older)]),
+  };
 }
 
 /** A file in one of these states can be an intact backup. */
@@ -157,7 +192,8 @@ async function examineRow(
     return only({ level: 'unknown', sentence: l10n.t('Its content was not read.') });
   }
   try {
-    return await access.examine(row.location, request, request.signal);
+    const needsTime = !isRecentByName(row, request.maxAge);
+    return await access.examine(row.location, { ...request, needsTime }, request.signal);
   } catch (error) {
     throwIfUnexpected(error, 'cancelled');
     const { reason, format } = error.facts;
@@ -192,27 +228,6 @@ export function describeFileState(state: BackupFileState): string {
   }[state];
 }
 
-function judgeAge(time: number | undefined, maxAge: number, basis: string): BackupCheck {
-  const id = 'age';
-  if (time === undefined) {
-    return { id, level: 'unknown', sentence: l10n.t('Neither a pipe nor this content has a time.') };
-  }
-  const age = Date.now() - time;
-  if (age < -clockTolerance) {
-    return {
-      id,
-      level: -age > maxAge ? 'bad' : 'warning',
-      sentence: l10n.t('Its time is in the future, so its age is unknown. Check the clocks.'),
-    };
-  }
-  const texts = { age: durationText(Math.max(age, 1000)), basis, limit: durationText(maxAge) };
-  return {
-    id,
-    level: age > maxAge ? 'bad' : 'good',
-    sentence: l10n.t('It is {age} old, {basis}. The limit is {limit}.', texts),
-  };
-}
-
 function judgeFileSize(row: BackupRow, older: readonly BackupRow[]): BackupCheck {
   const id = 'size';
   // Not a typical one: after etcd was replaced by an empty one, most backups are small.
@@ -236,17 +251,32 @@ function judgeFileSize(row: BackupRow, older: readonly BackupRow[]): BackupCheck
     : { id, level: 'good', sentence: l10n.t('It has {size}, and the largest earlier one has {largest}.', sizes) };
 }
 
+export function nameLocationText(): string {
+  return l10n.t(
+    'Name the folder of the backups as "backups" in the connection, or run: etcdscope snapshot check HOST:/FOLDER',
+  );
+}
+
 /** Like {@link surveyBackups}, from what a cluster records. @throws any error of the reader. */
-export async function surveyRecords(reader: KeyspaceReader, { maxAge, signal }: SurveyRequest): Promise<BackupSurvey> {
+export async function surveyRecords(reader: KeyspaceReader, request: SurveyRequest): Promise<BackupSurvey> {
+  const { maxAge, signal } = request;
   const rows = (await readBackupRecords(reader, signal)).map(({ name, time, hasFailed }): CheckedBackup => {
     const integrity: Judgment = hasFailed
       ? { level: 'bad', sentence: l10n.t('Saving it has failed.') }
-      : { level: 'unknown', sentence: l10n.t('Its content was not read.') };
+      : { level: 'unknown', sentence: `${l10n.t('Its content was not read.')} ${nameLocationText()}` };
     const checks = [
       judgeAge(time, maxAge, l10n.t('as the cluster records')),
       { id: 'integrity', ...integrity } as const,
     ];
-    return { location: name, name, time, bytes: 0, state: 'unread', isBackup: true, checks };
+    return {
+      location: name,
+      name,
+      time,
+      bytes: 0,
+      state: 'unread',
+      isBackup: true,
+      checks: markRequired(checks, request),
+    };
   });
   return { locations: [], rows, omitted: 0, takenAt: Date.now() };
 }

@@ -178,6 +178,11 @@ function importantFirst({ keys }: KeyList): readonly Uint8Array[] {
   return lasting.length >= maxNamed ? lasting : [...new Set([...lasting, ...keys])];
 }
 
+/** Returns true if objects of Kubernetes are among the listed keys. */
+function hasObjects({ keys }: KeyList): boolean {
+  return keys.some(key => describeRegistryKey(key, undefined) !== undefined);
+}
+
 function resourcesText({ keys, count }: KeyList): readonly string[] {
   const named = count > maxNamed && count === keys.length ? keys : [];
   const objects = named.flatMap(key => describeRegistryKey(key, undefined) ?? []);
@@ -206,9 +211,8 @@ function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding<
     'bad',
     count => l10n.t('Left out because they may have been deleted: {0}', count),
     presentItems([
-      l10n.t(
-        'Only an older source or an unreferenced page has them, and what happened to them later is unreadable. A revoked role binding can be among them.',
-      ),
+      l10n.t('Only an older source or an unreferenced page has them, and what happened to them later is unreadable.'),
+      hasObjects(withheld) && l10n.t('A revoked role binding can be among them.'),
       frontEnd.isTerminal && l10n.t('To get them back, add `--include PREFIX`.'),
     ]).join(' '),
   );
@@ -257,7 +261,9 @@ function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding<
       included,
       'warning',
       count => l10n.t('Included although they may have been deleted: {0}', count),
-      l10n.t('Check them after the restore, above all role bindings and Secrets.'),
+      hasObjects(included)
+        ? l10n.t('Check them after the restore, above all role bindings and Secrets.')
+        : l10n.t('Check them after the restore.'),
     ),
     about(
       estimated,
@@ -309,9 +315,7 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
       finding(
         'bad',
         l10n.t('Users and roles are unreadable, so authentication is off'),
-        l10n.t(
-          'If the cluster used authentication, add any backup, or set it up again before clients connect. Kubernetes does not use it.',
-        ),
+        l10n.t('If the cluster used authentication, add any backup, or set it up again before clients connect.'),
       ),
     rebuilt.unprovenAfter !== undefined &&
       finding(

@@ -16,6 +16,10 @@ export interface DamagedCluster {
   readonly isOther: boolean;
   /** True if the cluster did not answer the reads that would show that. */
   readonly isUncompared?: boolean;
+  /** What the snapshot needs and its API servers are not shown to accept, as sentences. */
+  readonly unprovenKeys?: string | undefined;
+  /** True if the cluster did not answer the reads that would show that. */
+  readonly areKeysUncompared?: boolean;
   /** Undefined if no member has returned the list. The members in the snapshot are used then. */
   readonly members: readonly SnapshotMember[] | undefined;
   /** The oldest minor release of etcd that a member runs, such as `3.6`. */

@@ -23,10 +23,11 @@ import { areDifferentClusters } from '../../sameCluster';
 import type { ClusterSource, FileSource, Source } from '../../source';
 import { judgeBackup } from '../check/judgeBackup';
 import { filesOf } from '../shared/earlierMoment';
+import { compareKeysWithCluster, describeUnproven } from './clusterKeys';
 import type { ClusterRestoreGuide, DamagedCluster } from './clusterRestoreGuide';
 import { restoreGuideView } from './restoreGuideView';
 import { labelMember } from './restoreSections';
-import { describePlaintextNeed, findMissingKeys, sampleEncryptedValues } from './snapshotNeeds';
+import { describePlaintextNeed, findMissingKeys, readSnapshotNeeds, type SnapshotNeeds } from './snapshotNeeds';
 
 /** Accepts only simple absolute paths, because the path becomes a part of shell commands. */
 export const isDataDirectory: Shape<string> = (value): value is string =>
@@ -68,9 +69,12 @@ export const restoreGuideCapability: Capability<
     if (given.cluster !== undefined && !live?.store) {
       throw new EtcdscopeError('operation.badInput', { reason: 'notCluster' });
     }
-    const cluster = live?.kind === 'cluster' ? await examineCluster(live, source, signal) : undefined;
+    // A data directory can have unreadable values, and can still be rebuilt.
+    const needs = await readSnapshotNeeds(source.reader, signal).catch(error => void throwIfUnexpected(error));
+    const cluster = live?.kind === 'cluster' ? await examineCluster(live, source, needs, signal) : undefined;
     const plan = await prepareRestoreGuide(
       source,
+      needs,
       { system, dataDirectory, gone, cluster },
       { signal, onProgress: progress },
     );
@@ -95,13 +99,12 @@ export const restoreGuideCapability: Capability<
  */
 async function prepareRestoreGuide(
   source: FileSource,
+  needs: SnapshotNeeds | undefined,
   known: Pick<ClusterRestoreGuide, 'system' | 'dataDirectory' | 'gone' | 'cluster'>,
   options: JobOptions,
 ): Promise<ClusterRestoreGuide> {
   const { configuration, file, reader } = source;
   const path = resolve(fullPath(configuration.file?.path ?? file.path));
-  // A data directory can have unreadable values, and can still be rebuilt.
-  const samples = await sampleEncryptedValues(reader, options.signal).catch(error => void throwIfUnexpected(error));
   const { encryptionConfigurationFile: keyFile } = configuration;
   const common = {
     ...known,
@@ -110,9 +113,9 @@ async function prepareRestoreGuide(
       ? (await storesKubernetes(reader)) === true
       : (await namespaceKeys(reader, 'kube-system', '')).length > 0,
     madeAt: Date.now(),
-    keyNames: samples?.keyNames,
-    plaintextNeed: samples && describePlaintextNeed(samples),
-    missingKeys: keyFile && samples ? await findMissingKeys(samples, await readConfiguration(keyFile, reader)) : [],
+    keyNames: needs?.keyNames,
+    plaintextNeed: needs && describePlaintextNeed(needs),
+    missingKeys: keyFile && needs ? await findMissingKeys(needs, await readConfiguration(keyFile, reader)) : [],
   };
   const chain = source.kind === 'wal' ? source.file.report.chain : undefined;
   // The database of a member is older than its log, and the plan moves it aside.
@@ -179,15 +182,24 @@ async function unpackedSources(name: string): Promise<readonly RebuildSource[]> 
 async function examineCluster(
   cluster: ClusterSource,
   snapshot: Source,
+  needs: SnapshotNeeds | undefined,
   signal: AbortSignal | undefined,
 ): Promise<DamagedCluster> {
   const { configuration, store } = cluster;
   const facts = await collectMembers(store, { signal, isBrief: true });
   const isOther = await settleAsFact(areDifferentClusters(snapshot, cluster));
+  const hasQuorum = facts.quorum?.isProven ?? false;
+  // Its configuration says more than the cluster, and values cannot be read without a quorum.
+  const comparesKeys = needs && hasQuorum && snapshot.configuration.encryptionConfigurationFile === undefined;
+  const keys = comparesKeys
+    ? await settleAsFact(compareKeysWithCluster(needs, cluster.wholeReader, signal))
+    : undefined;
   return {
     name: configuration.name,
     revision: highestInStatuses(facts.members, ({ header }) => header.revision),
-    hasQuorum: facts.quorum?.isProven ?? false,
+    hasQuorum,
+    unprovenKeys: keys?.value?.unproven.length ? describeUnproven(keys.value) : undefined,
+    areKeysUncompared: keys?.problem !== undefined,
     hasDifferentData: hasAlarm(facts, 'CORRUPT'),
     isOther: isOther.value === true,
     isUncompared: isOther.problem !== undefined,

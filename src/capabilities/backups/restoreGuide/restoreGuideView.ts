@@ -89,6 +89,7 @@ function needsSection(plan: ClusterRestoreGuide): ReportSection {
       ),
     release && l10n.t('etcd {0} or newer.', release),
     !plan.keyNames &&
+      (hasKubernetes || !isPlainEtcd) &&
       l10n.t(
         'Its encryption keys are unknown, because not all values could be read. Run {0} on the file of the first step.',
         nameCommand('audit'),
@@ -190,6 +191,8 @@ function withUnanswered(decided: ReportView['verdict'], { cluster }: ClusterRest
     !cluster.members && l10n.t('The member list could not be read, so the plan has the members of the snapshot.'),
     !cluster.hasQuorum && l10n.t("A quorum of '{name}' could not be confirmed from here.", { name: cluster.name }),
     cluster.isUncompared && l10n.t('Not checked: whether the snapshot is of this cluster.'),
+    cluster.areKeysUncompared && l10n.t('Not checked: whether the cluster uses the encryption keys of the snapshot.'),
+    !cluster.isOther && cluster.unprovenKeys,
   ]);
   return { ...decided, detail: [decided.detail, ...gaps].join(' ') };
 }

@@ -1,98 +1,162 @@
-/** What a cluster must have before it can serve a snapshot. */
+/** What a cluster must have before it can serve a snapshot. Every value counts: one that is unreadable fails a list. */
 
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, startsWithBytes } from '#core/base/bytes';
 import { getOrCreate, groupBy } from '#core/base/collections';
-import { EtcdscopeError, hasCode } from '#core/base/errors';
+import { EtcdscopeError, throwIfUnexpected } from '#core/base/errors';
+import { yieldIfDue } from '#core/base/eventLoop';
 import type { KeyValue } from '#core/base/keyValue';
-import { decryptAtRest } from '#core/encryption/decryptAtRest';
+import { decryptAtRest, provenPlaintext } from '#core/encryption/decryptAtRest';
 import {
+  allKeyNames,
+  describeAnyKey,
   type EncryptionConfiguration,
   type GroupResource,
   groupResourceText,
-  resourceOfKey,
+  type ResourceKey,
 } from '#core/encryption/encryptionConfiguration';
 import { candidatesFor, keysOfResource } from '#core/encryption/keyCandidates';
+import { readEnvelope } from '#core/encryption/parseAtRest';
+import { registriesAmong } from '#core/health/findRegistries';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { walkValues } from '#core/keyspace/walkValues';
-import { readAtRestNames } from '#core/kubernetes/atRestLabel';
-import { firstNames } from '#report/messageText';
+import { type AtRestNames, isEncryptedAtRest, readAtRestNames } from '#core/kubernetes/atRestLabel';
+import { possibleRegistryOf } from '#core/kubernetes/registryObjects';
+import { firstNames, numberText } from '#report/messageText';
 import { knownRegistries } from '../../knownRegistries';
+import { LabelTally, type LabelUse } from './labelTally';
 
-/** A rotation leaves two or three. */
-export const maxKeyNames = 20;
 const maxNamedResources = 3;
 
 /** The further API servers of OpenShift keep their keys in Secrets, which are in the snapshot. */
 const openShiftPrefix = bytesFromText('/openshift.io/');
 
-/** Bytes. Real samples take a few megabytes. */
-const maxSampleBytes = 512 * 1024 ** 2;
 /** A cluster has a few hundred resources. */
-const maxSamples = 20_000;
+const maxResources = 20_000;
+/** Directories that look like the prefix of an API server. Each takes two reads. */
+const maxPossibleRegistries = 100_000;
 
-/** The values of one resource that are stored in the same way. */
-interface Sample {
-  /** Undefined if their keys do not show it. */
+/** How the objects of one resource of one API server are stored. */
+export interface StoredResource {
+  /** Undefined for encrypted values whose keys do not show it. */
   readonly resource: GroupResource | undefined;
-  /** Undefined for plaintext. */
-  readonly keyName: string | undefined;
-  /**
-   * The oldest and the newest, if they are encrypted. If the secret of a key was ever replaced, one of the two shows
-   * it.
-   */
-  readonly values: KeyValue[];
+  /** The prefix of their keys. */
+  readonly directory: Uint8Array;
+  readonly uses: readonly LabelUse[];
 }
 
-export interface EncryptedSamples {
+export interface SnapshotNeeds {
   /** The keys of an EncryptionConfiguration that are in use. */
   readonly keyNames: readonly string[];
-  readonly hasKms: boolean;
-  readonly samples: readonly Sample[];
+  readonly resources: readonly StoredResource[];
+  /** True if further API servers of OpenShift have encrypted values. They are not among the resources. */
+  readonly hasOpenShiftValues: boolean;
+  /** Yields all values again. Only valid while the snapshot is open. */
+  readonly scan: () => AsyncIterable<{ readonly keyValues: readonly KeyValue[] }>;
+  /** The prefixes of its API servers. */
+  readonly registries: ReadonlySet<string>;
 }
 
+export type EncryptedSamples = SnapshotNeeds;
+
 /** Reads all values. @throws EtcdscopeError `snapshot.tooLarge`; any error of the reader. */
-export async function sampleEncryptedValues(
+export async function readSnapshotNeeds(
   reader: KeyspaceReader,
   signal: AbortSignal | undefined,
-): Promise<EncryptedSamples> {
-  const samples = new Map<string, Sample>();
-  const keyNames = new Set<string>();
-  let hasKms = false;
-  let bytes = 0;
-  await knownRegistries(reader);
-  for await (const { keyValues } of reader.scan?.({ signal }) ?? walkValues(reader, [new Uint8Array(0)], { signal })) {
+): Promise<SnapshotNeeds> {
+  const known = await knownRegistries(reader);
+  const { needs, possibleRegistries } = await tallyValues(reader, new Set(known), signal);
+  // The search before the scan is a quick one, which misses a small API server among many other keys.
+  const missed = await registriesAmong(reader, [...possibleRegistries], signal);
+  if (missed.length === 0) {
+    return needs;
+  }
+  return (await tallyValues(reader, new Set([...known, ...missed]), signal)).needs;
+}
+
+interface Tallied extends Omit<StoredResource, 'uses'> {
+  readonly labels: LabelTally;
+}
+
+async function tallyValues(
+  reader: KeyspaceReader,
+  registries: ReadonlySet<string>,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly needs: SnapshotNeeds; readonly possibleRegistries: ReadonlySet<string> }> {
+  const scan = () => reader.scan?.({ signal }) ?? walkValues(reader, [new Uint8Array(0)], { signal });
+  const byName = new Map<string, Tallied[]>();
+  const tallies: Tallied[] = [];
+  const possibleRegistries = new Set<string>();
+  let hasOpenShiftValues = false;
+
+  function findTally(key: Uint8Array, described: ResourceKey | undefined): Tallied {
+    const own = getOrCreate(byName, described ? groupResourceText(described) : '', () => []);
+    const known = own.find(({ directory }) => startsWithBytes(key, directory));
+    if (known) {
+      return known;
+    }
+    const resource = described && { resource: described.resource, group: described.group };
+    const tally = { resource, directory: findDirectory(key, described), labels: new LabelTally() };
+    own.push(tally);
+    tallies.push(tally);
+    return tally;
+  }
+
+  for await (const { keyValues } of scan()) {
     for (const keyValue of keyValues) {
-      const label = readAtRestNames(keyValue.value);
-      const keyName = label?.keyName;
-      const resource = resourceOfKey(keyValue.key, reader.etcdPrefixes);
-      const isOmitted = keyName ? !keyNames.has(keyName) && keyNames.size >= maxKeyNames : label || !resource;
-      if (isOmitted || startsWithBytes(keyValue.key, openShiftPrefix)) {
+      const { key, value } = keyValue;
+      if (startsWithBytes(key, openShiftPrefix)) {
+        hasOpenShiftValues ||= isEncryptedAtRest(value);
         continue;
       }
-      const id = `${resource && groupResourceText(resource)} ${label?.provider} ${keyName}`;
-      const sample = getOrCreate(samples, id, () => ({ resource, keyName, values: [] }));
-      if (keyName) {
-        keyNames.add(keyName);
-        hasKms ||= label.provider === 'kms';
-        bytes += keepIfOutermost(sample.values, keyValue);
+      const described = describeAnyKey(key, registries);
+      const registry = described ? undefined : possibleRegistryOf(key);
+      if (registry !== undefined) {
+        possibleRegistries.add(registry);
       }
-      if (bytes > maxSampleBytes || samples.size > maxSamples) {
-        throw new EtcdscopeError('snapshot.tooLarge', { limit: maxSamples });
+      if (isOfApiServer(value, described)) {
+        findTally(key, described).labels.add(keyValue);
       }
     }
+    if (tallies.length > maxResources || possibleRegistries.size > maxPossibleRegistries) {
+      throw new EtcdscopeError('snapshot.tooLarge', { limit: maxResources });
+    }
   }
-  return { keyNames: [...keyNames], hasKms, samples: [...samples.values()] };
+  const resources = tallies.map(({ labels, ...place }) => ({ ...place, uses: labels.report() }));
+  const keyNames = new Set(resources.flatMap(({ uses }) => uses.flatMap(({ names }) => names?.keyName || [])));
+  const needs = { keyNames: [...keyNames], resources, hasOpenShiftValues, scan, registries };
+  return { needs, possibleRegistries };
+}
+
+function isOfApiServer(value: Uint8Array, described: ResourceKey | undefined): boolean {
+  return described !== undefined || Boolean(readAtRestNames(value)?.keyName);
+}
+
+const slash = 0x2f;
+
+/** Returns a key without the namespace and the name of its object; its first segment if these are unknown. */
+function findDirectory(key: Uint8Array, described: ResourceKey | undefined): Uint8Array {
+  const path = [described?.namespace, described?.name].filter(part => part !== undefined).join('/');
+  const end = described ? key.length - Buffer.byteLength(path) : key.indexOf(slash, 1) + 1;
+  // The next page of a scan overwrites the key.
+  return new Uint8Array(key.subarray(0, end));
+}
+
+export function isSecrets({ resource }: StoredResource): boolean {
+  return resource !== undefined && groupResourceText(resource) === 'secrets';
+}
+
+/** Returns true if any value has the label of an encrypted one. */
+export function hasEncryptedValues({ resources }: SnapshotNeeds): boolean {
+  return resources.some(({ uses }) => uses.some(({ names }) => names !== undefined));
 }
 
 /**
  * Returns what the API servers need for the Secrets that are in plaintext; undefined if there are none. A cluster that
  * has turned on encryption since the backup may no longer read plaintext.
  */
-export function describePlaintextNeed({ samples }: EncryptedSamples): string | undefined {
-  const hasPlaintextSecrets = samples.some(
-    ({ resource, keyName }) => keyName === undefined && resource && groupResourceText(resource) === 'secrets',
-  );
+export function describePlaintextNeed({ resources }: SnapshotNeeds): string | undefined {
+  const hasPlaintextSecrets = resources.filter(isSecrets).some(({ uses }) => uses.some(({ names }) => !names));
   return hasPlaintextSecrets
     ? l10n.t(
         'To read its plaintext Secrets, API servers that have an EncryptionConfiguration need the identity provider.',
@@ -100,58 +164,104 @@ export function describePlaintextNeed({ samples }: EncryptedSamples): string | u
     : undefined;
 }
 
-/** Returns by how many bytes the values have grown. */
-function keepIfOutermost(values: KeyValue[], keyValue: KeyValue): number {
-  const [oldest, newest] = values;
-  const { modRevision } = keyValue;
-  const place = !oldest || modRevision < oldest.modRevision ? 0 : 1;
-  if (place === 1 && newest && modRevision <= newest.modRevision) {
-    return 0;
-  }
-  const before = values[place]?.value.length ?? 0;
-  // The next page of a scan overwrites this one.
-  values[place] = { ...keyValue, key: new Uint8Array(keyValue.key), value: new Uint8Array(keyValue.value) };
-  values[1] ??= values[place];
-  return keyValue.value.length - before;
+/** Returns what an API server needs for values with a label: a key, or `identity` if there is no label. */
+export function nameNeed(names: AtRestNames | undefined): string {
+  return names ? names.keyName || l10n.t('an invalid label') : 'identity';
 }
 
 /**
- * Returns what a configuration lacks, or has with a different secret, for an API server to read the samples: names of
- * keys, and `identity` for plaintext. If other resources are readable with it, a name is followed by those that are
- * not. It asks no KMS plugin.
+ * Returns what a configuration lacks, or has with a different secret, for an API server to read every value: names of
+ * keys, and `identity` for plaintext. If other values are readable with it, a name is followed by those that are not.
+ * It asks no KMS plugin.
+ * @throws any error of the reader.
  */
 export async function findMissingKeys(
-  { samples }: EncryptedSamples,
+  needs: SnapshotNeeds,
   configuration: EncryptionConfiguration,
 ): Promise<readonly string[]> {
-  const missing: string[] = [];
-  for (const [keyName, own] of groupBy(samples, sample => sample.keyName)) {
-    const areReadable = await Promise.all(own.map(sample => isReadable(sample, configuration)));
-    const unreadable = own.filter((_, index) => !areReadable[index]);
-    const resources = unreadable.flatMap(({ resource }) => (resource ? groupResourceText(resource) : []));
-    if (keyName !== undefined && unreadable.length === own.length) {
-      missing.push(keyName);
-    } else if (unreadable.length > 0) {
-      missing.push(`${keyName ?? 'identity'} (${firstNames(resources, maxNamedResources)})`);
+  const unreadablePlaintext = needs.resources.flatMap(({ resource, uses }) =>
+    resource && uses.some(({ names }) => !names) && !keysOfResource(configuration, resource).hasIdentity
+      ? groupResourceText(resource)
+      : [],
+  );
+  const missing = hasEncryptedValues(needs) ? await findFailingKeys(needs, configuration) : [];
+  return unreadablePlaintext.length > 0
+    ? [...missing, `identity (${firstNames([...new Set(unreadablePlaintext)], maxNamedResources)})`]
+    : missing;
+}
+
+interface Attempts {
+  readonly name: string;
+  readonly resource: string;
+  count: number;
+  failed: number;
+}
+
+/** Decrypts every encrypted value. */
+async function findFailingKeys(
+  { scan, registries }: SnapshotNeeds,
+  configuration: EncryptionConfiguration,
+): Promise<readonly string[]> {
+  const knownNames = allKeyNames(configuration).map(bytesFromText);
+  const attempts = new Map<string, Attempts>();
+  for await (const { keyValues } of scan()) {
+    for (const keyValue of keyValues) {
+      const { key, value } = keyValue;
+      if (!isEncryptedAtRest(value) || startsWithBytes(key, openShiftPrefix)) {
+        continue;
+      }
+      const described = describeAnyKey(key, registries);
+      if (!isOfApiServer(value, described)) {
+        continue;
+      }
+      const name = nameNeed(readAtRestNames(value, knownNames));
+      const resource = described ? groupResourceText(described) : '';
+      const own = getOrCreate(attempts, `${resource} ${name}`, () => ({ name, resource, count: 0, failed: 0 }));
+      const isReadable = described
+        ? opensWithOwnProviders(keyValue, described, configuration)
+        : await opensWithAnyProvider(keyValue, configuration);
+      own.count++;
+      own.failed += isReadable ? 0 : 1;
+      await yieldIfDue();
     }
   }
-  return missing;
+  return [...groupBy([...attempts.values()], ({ name }) => name)].flatMap(([name, own]) => {
+    const failing = own.filter(({ failed }) => failed > 0);
+    if (failing.length === 0) {
+      return [];
+    }
+    const isAll = own.every(({ failed, count }) => failed === count);
+    return isAll ? name : `${name} (${firstNames(failing, maxNamedResources, describeFailures)})`;
+  });
+}
+
+function describeFailures({ resource, count, failed }: Attempts): string {
+  const values = resource || l10n.t('values');
+  return failed === count ? values : l10n.t('{0} of {1} {2}', numberText(failed), numberText(count), values);
 }
 
 /** An API server tries only the providers of the resource. */
-async function isReadable(
-  { resource, keyName, values }: Sample,
+function opensWithOwnProviders(
+  { key, value }: KeyValue,
+  resource: GroupResource,
+  configuration: EncryptionConfiguration,
+): boolean {
+  return candidatesFor(keysOfResource(configuration, resource).candidates, value).some(candidate =>
+    candidate.kind === 'kms'
+      ? readEnvelope(value, [])?.body.problem === undefined
+      : provenPlaintext(candidate, key, value) !== undefined,
+  );
+}
+
+async function opensWithAnyProvider(
+  { key, value }: KeyValue,
   configuration: EncryptionConfiguration,
 ): Promise<boolean> {
-  const own = keysOfResource(configuration, resource);
-  if (keyName === undefined) {
-    return own.hasIdentity;
+  try {
+    const { authenticated, looksStored } = await decryptAtRest(key, value, configuration);
+    return authenticated || looksStored;
+  } catch (error) {
+    throwIfUnexpected(error);
+    return error.code === 'encryption.kmsRequired';
   }
-  const canDecrypt = ({ key, value }: KeyValue) =>
-    decryptAtRest(key, value, configuration, { resource }).then(
-      ({ authenticated, looksStored }) => authenticated || looksStored,
-      (error: unknown) => !hasCode(error, 'encryption.keyMissing', 'encryption.decryptionFailed'),
-    );
-  const hasProviders = !resource || values.every(({ value }) => candidatesFor(own.candidates, value).length > 0);
-  return hasProviders && (await Promise.all(values.map(canDecrypt))).every(Boolean);
 }

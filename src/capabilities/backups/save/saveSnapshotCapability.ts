@@ -170,6 +170,7 @@ async function auditSecrets(
         registries,
         prefixes: registries.found.map(registry => `${registry}/secrets/`),
         configuration: keys,
+        verify: 'all',
       });
     } finally {
       await database.close();

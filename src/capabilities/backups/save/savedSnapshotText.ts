@@ -40,7 +40,7 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
     disagreement && disagreementText(disagreement),
     saved.quotaWarning && describeQuotaWarning(saved.quotaWarning),
     isQuorumLost ? l10n.t('Quorum is lost, so the latest writes can be missing.') : undefined,
-    audit && unprovenText(audit),
+    audit ? unprovenText(audit) : l10n.t('Its values could not be checked for plaintext. Store the file encrypted.'),
     audit && plaintextText(audit),
     audit?.findings.some(({ code }) => code === 'otherRegistries')
       ? l10n.t('There can be Secrets of other API servers, which were not checked.')

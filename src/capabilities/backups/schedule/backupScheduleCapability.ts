@@ -12,6 +12,7 @@ import { type JsonValue, objectsAt, textAt } from '#core/kubernetes/json';
 import { numberText } from '#report/messageText';
 import { jsonText } from '#report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, required } from '../../capability';
+import { storesKubernetes } from '../../knownRegistries';
 import { type BackupFile, cronFiles, systemdFiles } from './backupFiles';
 import { pkiWarning, schedules } from './backupScript';
 import { cronJobFiles } from './cronJob';
@@ -29,7 +30,7 @@ export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof in
   effect: 'reads',
   isNeverShortened: true,
   input,
-  run: async ({ configuration, store }, { system, schedule = 'daily', savePki }, { signal }) => {
+  run: async ({ configuration, store, wholeReader }, { system, schedule = 'daily', savePki }, { signal }) => {
     store.requireEtcd();
     throwIfAborted(signal);
     const plan = {
@@ -38,7 +39,10 @@ export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof in
       savesPki: savePki,
     };
     if (system !== 'kubernetes') {
-      return system === 'cron' ? cronFiles(plan) : systemdFiles(plan);
+      // If that cannot be read, the script covers Kubernetes too.
+      const hasKubernetes = await storesKubernetes(wholeReader).catch(() => undefined);
+      throwIfAborted(signal);
+      return (system === 'cron' ? cronFiles : systemdFiles)({ ...plan, hasKubernetes });
     }
     // If the image or the version cannot be read, the files have a placeholder for the user.
     const [image, status] = await Promise.all([

@@ -26,6 +26,8 @@ export interface BackupPlan {
   readonly schedule: BackupSchedule;
   /** True to also save the keys of kubeadm. */
   readonly savesPki?: boolean | undefined;
+  /** False if the cluster is known to store no objects of Kubernetes. */
+  readonly hasKubernetes?: boolean | undefined;
 }
 
 export const backupFolder = '/var/backups/etcd';
@@ -44,7 +46,9 @@ export const incompleteFile = 'incomplete.db';
  * Returns the script that saves a backup on a machine of the cluster, for a POSIX shell.
  * @param instructions how to run it on a schedule: lines of comments.
  */
-export function backupScript({ connection, schedule, savesPki }: BackupPlan, instructions: readonly string[]): string {
+export function backupScript(plan: BackupPlan, instructions: readonly string[]): string {
+  const { connection, schedule, savesPki, hasKubernetes = true } = plan;
+  const ifKubernetes = (...all: readonly string[]) => (hasKubernetes ? all : []);
   const { name, endpoints, tls, username } = connection;
   const variables = [
     ['CACERT', tls?.caFile],
@@ -61,7 +65,7 @@ export function backupScript({ connection, schedule, savesPki }: BackupPlan, ins
     '#',
     ...instructions,
     '#',
-    ...backupNotes(),
+    ...backupNotes(hasKubernetes),
     '',
     'set -eu',
     'umask 077',
@@ -74,18 +78,17 @@ export function backupScript({ connection, schedule, savesPki }: BackupPlan, ins
     '',
     ...comment(
       l10n.t(
-        'Endpoints that this machine can reach. The first healthy one is used, because etcdctl accepts a single endpoint for snapshots. Certificates are files on this machine; those of kubeadm are in {folder}.',
-        { folder: '/etc/kubernetes/pki/etcd' },
+        'Endpoints that this machine can reach. The first healthy one is used, because etcdctl accepts a single endpoint for snapshots. Certificates are files on this machine.',
       ),
     ),
+    ...ifKubernetes(...comment(l10n.t('Those of kubeadm are in {folder}.', { folder: '/etc/kubernetes/pki/etcd' }))),
     `set -- ${endpoints.map(shellWord).join(' ')}`,
     ...variables.flatMap(([variable, value]) => (value ? [`export ETCDCTL_${variable}=${shellWord(value)}`] : [])),
     ...passwordLines,
     '',
     ...copyFunction(),
     '',
-    ...tokenCopyFunction(),
-    '',
+    ...ifKubernetes(...tokenCopyFunction(), ''),
     ...failFunction,
     '',
     ...comment(l10n.t('Shows the output of a command only if it fails, so that cron sends mail only then.')),
@@ -121,8 +124,8 @@ export function backupScript({ connection, schedule, savesPki }: BackupPlan, ins
     `run etcdctl --command-timeout=15m snapshot save ${incompleteFile}`,
     `run "$checker" snapshot status ${incompleteFile}`,
     '',
-    ...keepSnapshot(true),
-    ...copyToken(),
+    ...keepSnapshot(hasKubernetes),
+    ...ifKubernetes(...copyToken()),
     ...pkiLines,
   );
 }
@@ -139,11 +142,13 @@ export function healthNote(): readonly string[] {
 }
 
 /** Returns comments on what a backup contains and how to restore it. */
-export function backupNotes(): readonly string[] {
+export function backupNotes(hasKubernetes = true): readonly string[] {
+  const ifKubernetes = (text: string) => (hasKubernetes ? comment(text) : []);
   return [
-    ...comment(
+    ...comment(l10n.t('Each snapshot contains every value of the cluster.')),
+    ...ifKubernetes(
       l10n.t(
-        'Each snapshot contains every value of the cluster. Kubernetes Secrets in it are plaintext unless encryption at rest is enabled. If it is, a restore also requires the EncryptionConfiguration: store a copy of it separately.',
+        'Kubernetes Secrets in it are plaintext unless encryption at rest is enabled. If it is, a restore also requires the EncryptionConfiguration: store a copy of it separately.',
       ),
     ),
     '#',
@@ -156,7 +161,7 @@ export function backupNotes(): readonly string[] {
     '#   etcdscope snapshot restore-plan SNAPSHOT.db --system SYSTEM',
     ...comment(l10n.t('To check that the backups are recent and usable:')),
     `#   etcdscope snapshot check NODE:${backupFolder} --ssh NODE`,
-    ...comment(
+    ...ifKubernetes(
       l10n.t(
         'A snapshot does not have the keys of the CAs, or sa.key. With kubeadm, keep a copy of /etc/kubernetes/pki separately: without it, no certificate or token is valid on new machines.',
       ),

@@ -6,12 +6,15 @@
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '#core/base/collections';
 import { throwIfUnexpected } from '#core/base/errors';
-import { estimateBackupTime } from '#core/snapshot/backupRows';
-import { durationText, shortened } from '#report/messageText';
+import { estimateBackupTime, findNamedSpan } from '#core/snapshot/backupRows';
+import { durationText, firstNames, shortened } from '#report/messageText';
 import { timeOfRevision } from '../../revisionTimes';
 import type { SnapshotSource } from '../../source';
-import { maxKeyNames, sampleEncryptedValues } from '../restoreGuide/snapshotNeeds';
+import { describePlaintextNeed, readSnapshotNeeds } from '../restoreGuide/snapshotNeeds';
+
+const maxNamed = 20;
 
 /**
  * Returns sentences about the age of a snapshot and the encryption keys that it requires. Reads all of its values.
@@ -39,26 +42,21 @@ async function describeAge(
     return l10n.t('Its time is in the future, so its age is unknown. Check the clocks.');
   }
   const age = durationText(Math.max(Date.now() - time, 1000));
+  if (ofContent === undefined && !findNamedSpan(basename(path), time)) {
+    return l10n.t('Its age is unknown. Its file is {age} old, but a copy renews that date.', { age });
+  }
   const basis = ofContent === undefined ? l10n.t('by the name or the date of its file') : l10n.t('by its content');
   return l10n.t('It is {age} old, {basis}.', { age, basis });
 }
 
 async function describeRequiredKeys({ reader }: SnapshotSource, signal: AbortSignal | undefined): Promise<string> {
-  const samples = await sampleEncryptedValues(reader, signal).catch(
-    error => void throwIfUnexpected(error, 'cancelled'),
-  );
-  if (!samples) {
+  const needs = await readSnapshotNeeds(reader, signal).catch(error => void throwIfUnexpected(error, 'cancelled'));
+  if (!needs) {
     return l10n.t('Its values could not all be read, so it is unknown which encryption keys it requires.');
   }
-  const { keyNames } = samples;
-  if (keyNames.length === 0) {
-    return l10n.t('No encrypted values were found in it.');
-  }
-  const names = keyNames.map(shortened).join(', ');
-  return keyNames.length < maxKeyNames
+  const names = firstNames(needs.keyNames, maxNamed, shortened);
+  const keys = names
     ? l10n.t('A restore requires these encryption keys: {0}. Whether you still have them was not checked.', names)
-    : l10n.t(
-        'A restore requires at least these encryption keys: {0}. Whether you still have them was not checked.',
-        names,
-      );
+    : l10n.t('No encrypted values were found in it.');
+  return presentItems([keys, describePlaintextNeed(needs)]).join(' ');
 }

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { describeSnapshot } from '#core/snapshot/openSnapshot';
 import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
 import { type Capability, inputOf, jsonFormat } from '../../capability';
+import { storesKubernetes } from '../../knownRegistries';
 import { corruptionSentence } from '../../sourceFacts';
 import { describeRestoreFacts } from './restoreFacts';
 import { isCutOff, type StatusSubject, statusReport } from './statusReport';
@@ -30,7 +31,9 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
     if (isCutOff(description) || description.digest === 'wrong' || description.extraBytes > 0) {
       completeness?.omit(corruptionSentence());
     }
-    const subject = { name, path: file?.path ?? databasePath, isChanged, ...(kine && { kine }) };
+    const isWhole = !isCutOff(description) && description.damage.unreadablePages === 0;
+    const hasKubernetes = opened && isWhole ? await storesKubernetes(opened.reader) : undefined;
+    const subject = { name, path: file?.path ?? databasePath, isChanged, hasKubernetes, ...(kine && { kine }) };
     const restoreFacts = conceal && opened ? await describeRestoreFacts(opened, signal) : undefined;
     return { subject, description, restoreFacts };
   },

@@ -24,6 +24,8 @@ export interface StatusSubject {
   readonly isChanged: boolean;
   /** Present if only the keys are those of the file, because it is the SQLite database of kine. */
   readonly kine?: KineOrigin;
+  /** False if it is known to have no objects of Kubernetes. */
+  readonly hasKubernetes?: boolean | undefined;
 }
 
 /** The maximum number of leases, users, roles and pages that are listed. Their total number is always shown. */
@@ -32,7 +34,8 @@ const maxNamed = 50;
 /** Returns the status of a snapshot file as a report. */
 export function statusReport(subject: StatusSubject, description: SnapshotDescription): ReportView {
   const header = { title: l10n.t('Snapshot Status'), facts: [subject.name, subject.path] };
-  const audit: ReportAction = { id: 'auditEncryption', label: l10n.t('Audit Encryption…') };
+  const audit: readonly ReportAction[] =
+    subject.hasKubernetes === false ? [] : [{ id: 'auditEncryption', label: l10n.t('Audit Encryption…') }];
   if (subject.kine) {
     const detail = contentText(description.status.keys, description.status.revision);
     const verdict: ReportView['verdict'] =
@@ -43,7 +46,7 @@ export function statusReport(subject: StatusSubject, description: SnapshotDescri
             detail: `${detail} ${l10n.t('The report covers only the readable part.')}`,
           }
         : { level: 'information', sentence: l10n.t('This is a database of k3s, not a snapshot of etcd'), detail };
-    return { ...header, verdict, sections: [], actions: [audit] };
+    return { ...header, verdict, sections: [], actions: audit };
   }
   return {
     ...header,
@@ -65,7 +68,7 @@ export function statusReport(subject: StatusSubject, description: SnapshotDescri
           ...spaceSections(description),
         ],
     actions: [
-      audit,
+      ...audit,
       { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('Read Again'), isRefresh: true },
     ],
@@ -87,7 +90,7 @@ function verdict(description: SnapshotDescription): ReportView['verdict'] {
   const content = contentText(status.keys, Number(status.revision));
   const partial = l10n.t('The report covers only the readable part.');
   if (isCutOff(description)) {
-    const detail = l10n.t('Open the file to see the keys that can be recovered.');
+    const detail = l10n.t('Only the keys in the remaining part can be recovered.');
     return { level: 'bad', sentence: l10n.t('Incomplete: the file ends before its database does'), detail };
   }
   if (damage.unreadablePages > 0) {

@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode, throwIfAborted } from '#core/base/errors';
 import type { BackupFacts, HealthFacts } from '#core/health/healthFacts';
-import { findNewest, judgeBackups } from '../../backups/check/backupsView';
+import { findNewest, hasKnownAge, judgeBackups } from '../../backups/check/backupsView';
 import { judgeFailure } from '../../backups/check/judgeFailure';
 import { parseMaxAge } from '../../backups/check/maxAge';
 import {
@@ -65,9 +65,9 @@ export async function findBackupFacts(
 function summarize(survey: BackupSurvey): BackupFacts {
   const { level, sentence, detail } = judgeBackups(survey);
   const row = findNewest(survey);
-  const newest = row && { name: row.name, time: row.time, isExamined: isExamined(row) };
+  const newest = row && { name: row.name, time: hasKnownAge(row) ? row.time : undefined, isExamined: isExamined(row) };
   if (level === 'bad' || level === 'warning') {
     return { status: 'warning', sentence, detail, newest };
   }
-  return { status: newest ? 'ok' : 'unknown', sentence, detail, newest };
+  return { status: level === 'good' ? 'ok' : 'unknown', sentence, detail, newest };
 }
