@@ -457,7 +457,7 @@ const onlyInTerminal = / If one is lost for good, leave it out with --gone\./g;
 /** Only a tab holds deleted values, and names the version of the extension. */
 const onlyInTab = /\n +The values stay available until .*|(?<=etcdscope) \d+\.\d+\.\d+/g;
 /** People get the age of a backup and its keys from `snapshot check`, which agents cannot run. */
-const onlyForAgent = /(?<=at revision [\d,]+\.) It is .* old, by .*/g;
+const onlyForAgent = /(?<=at revision [\d,]+\.) (?:It is .* old, by |Its age is unknown\.).*/g;
 /** A tab shows local times. The name and the first revision of a restore are made from the current time. */
 const time = /(\d{4}-\d\d-\d\d[ T]|\w{3} \d+, \d{4}, )?\d\d:\d\d:\d\d( UTC|\.\d+Z)?|\b(\d{12,13}|\d{8}-\d{6})\b/g;
 

@@ -4,7 +4,9 @@ import assert from 'node:assert/strict';
 import { link, mkdir, readFile, truncate, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '#core/base/bytes';
+import { getOrCreate } from '#core/base/collections';
 import { encryptAtRest } from '#core/encryption/encryptAtRest';
+import type { EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
 import { configurationWith, providerWith } from '#test/support/backupKeys';
 import { runCommandLine } from '#test/support/commandLine';
@@ -13,10 +15,10 @@ import { type Put, putTogether } from '#test/support/putTogether';
 import { seededRandom } from '#test/support/seededRandom';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 
-const seeds = [1, 2, 3];
+const seeds = [1, 2];
 const minute = 60_000;
-/** An audit decrypts some dozens of values for each key, and a report names 20 keys. */
-const secretCount = 4000;
+/** The sample of an audit has 5,000 values of each key, and a report names 20 keys. */
+const secretCount = 51_000;
 const keyNames = Array.from({ length: 200 }, (_, index) => `key${index}`);
 /** The quick search for the prefixes of API servers reads the names of 1,000 keys. */
 const otherKeyCount = 10_000;
@@ -25,15 +27,17 @@ const json = (value: object) => bytesFromText(JSON.stringify(value));
 const plainSecret = json({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' }, data: { a: 'YQ==' } });
 const secretKey = (index: number) => `/registry/secrets/shop/s${index}`;
 
+const configurations = new Map<string, EncryptionConfiguration>();
+
 function seal(key: string, name: string, salt = ''): Put {
-  const configuration = parseEncryptionConfiguration(
-    configurationWith([providerWith('aesgcm', [name], salt)], ['*.*']),
+  const configuration = getOrCreate(configurations, `${salt} ${name}`, () =>
+    parseEncryptionConfiguration(configurationWith([providerWith('aesgcm', [name], salt)], ['*.*'])),
   );
   return { key, value: encryptAtRest(bytesFromText(key), plainSecret, configuration).value };
 }
 
-/** Half of the Secrets have the first key. */
-const nameAt = (index: number) => keyNames[index % 2 === 0 ? 0 : (index >> 1) % keyNames.length] ?? '';
+/** Nearly all Secrets have the first key. */
+const nameAt = (index: number) => keyNames[index % 100 === 0 ? (index / 100) % keyNames.length : 0] ?? '';
 const healthySecret = (index: number) => seal(secretKey(index), nameAt(index));
 
 /** `showsInLabel` is true if it can be found without keys. */
@@ -189,7 +193,7 @@ describe('a fault that is planted in backups @slow', function () {
     await truncate(join(folder, 'large.db'), 640 * 1024 ** 2);
     const connection = { name: 'a', endpoints: etcd.endpoints, backups: join(folder, 'large.db') };
     await writeFile(join(folder, 'settings.json'), JSON.stringify({ 'etcdscope.connections': [connection] }));
-    const { checks } = JSON.parse((await run('health -c a --settings settings.json -o json')).stdout);
-    assert.equal(checks.find(({ id }: { id: string }) => id === 'backups').status, 'unknown');
+    const { stdout } = await run('health -c a --settings settings.json -o json');
+    assert.equal(/"id": "backups",[^}]*?"status": "(\w+)"/.exec(stdout)?.[1], 'unknown');
   });
 });

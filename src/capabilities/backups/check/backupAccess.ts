@@ -47,11 +47,10 @@ export interface DrillLogin {
 }
 
 export interface Examination {
+  /** The age is among them only if the content has no time, and the cluster has not changed since. */
   readonly checks: readonly BackupCheck[];
   /** By its content, in milliseconds since 1970. */
   readonly time?: number | undefined;
-  /** True if its content has no time, but the cluster has not changed since. */
-  readonly isCurrent?: boolean;
 }
 
 /**

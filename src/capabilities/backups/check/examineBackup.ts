@@ -71,7 +71,14 @@ export async function examineBackup(
   }
   // If the cluster does not answer, the age stays unknown.
   const isSame = await isCurrent(backup, cluster, signal).catch(error => void throwIfUnexpected(error, 'cancelled'));
-  return { description, checks, isCurrent: isSame === true };
+  if (isSame) {
+    checks.push({
+      id: 'age',
+      level: 'good',
+      sentence: l10n.t('It has exactly the keys and values that the cluster has now.'),
+    });
+  }
+  return { description, checks };
 }
 
 async function judgeCluster(

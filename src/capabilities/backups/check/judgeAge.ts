@@ -11,7 +11,7 @@ export const clockTolerance = 5 * 60_000;
 const id = 'age';
 
 /** @param maxAge Milliseconds. */
-export function judgeAgeOfFile(row: BackupRow, { time, isCurrent }: Examination, maxAge: number): BackupCheck {
+export function judgeAgeOfFile(row: BackupRow, { time, checks }: Examination, maxAge: number): BackupCheck {
   if (time !== undefined) {
     return judgeAge(time, maxAge, l10n.t('by its content'));
   }
@@ -20,8 +20,9 @@ export function judgeAgeOfFile(row: BackupRow, { time, isCurrent }: Examination,
   if (byFile && (byFile.level !== 'good' || isRecentByName(row, maxAge))) {
     return byFile;
   }
-  if (isCurrent) {
-    return { id, level: 'good', sentence: l10n.t('It has exactly the keys and values that the cluster has now.') };
+  const byCluster = checks.find(check => check.id === id);
+  if (byCluster) {
+    return byCluster;
   }
   const sentence =
     row.time === undefined

@@ -26,7 +26,7 @@ export interface CheckedBackup extends BackupRow {
   /** Empty if nothing is known but its row. */
   readonly checks: readonly BackupCheck[];
   /** True if the cluster has not changed since. Its `time` is then only the date of its file. */
-  readonly isCurrent?: boolean | undefined;
+  readonly isCurrent?: boolean;
 }
 
 export interface BackupSurvey {
@@ -161,8 +161,10 @@ async function checkRow(
   if (!examination) {
     return { ...row, state: 'foreign', isBackup: false, checks: [] };
   }
-  const { time = row.time, checks, isCurrent } = examination;
+  const { time = row.time } = examination;
+  const checks = examination.checks.filter(({ id }) => id !== 'age');
   const age = judgeAgeOfFile(row, examination, request.maxAge);
+  const isCurrent = examination.checks.includes(age);
   const isSizeJudged = checks.some(({ id, level }) => id === 'size' || (id === 'integrity' && level === 'bad'));
   return {
     ...row,
