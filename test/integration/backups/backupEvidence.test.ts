@@ -171,7 +171,7 @@ describe('the evidence for a backup @slow', function () {
       'schedule systemd CLUSTER',
       'schedule cron CLUSTER',
     ]) {
-      assert.doesNotMatch(await run(line), /^2 |kube|Secret|API server|k3s|Encryption/i);
+      assert.doesNotMatch(await run(line), /^2 |kube|Secret|API server|k3s|EncryptionConf|Encryption keys [✓?]/i);
     }
   });
 });

@@ -1,7 +1,7 @@
 /** One fault at a random place, in ten times more data than any sample or limit. No check of backups may pass. */
 
 import assert from 'node:assert/strict';
-import { link, mkdir, readFile, truncate, utimes, writeFile } from 'node:fs/promises';
+import { copyFile, link, mkdir, readFile, truncate, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '#core/base/bytes';
 import { getOrCreate } from '#core/base/collections';
@@ -15,10 +15,10 @@ import { type Put, putTogether } from '#test/support/putTogether';
 import { seededRandom } from '#test/support/seededRandom';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 
-const seeds = [1, 2];
+const seeds = [1, 2, 3];
 const minute = 60_000;
-/** The sample of an audit has 5,000 values of each key, and a report names 20 keys. */
-const secretCount = 51_000;
+const secretCount = 4000;
+/** A report names 20 keys. */
 const keyNames = Array.from({ length: 200 }, (_, index) => `key${index}`);
 /** The quick search for the prefixes of API servers reads the names of 1,000 keys. */
 const otherKeyCount = 10_000;
@@ -36,8 +36,8 @@ function seal(key: string, name: string, salt = ''): Put {
   return { key, value: encryptAtRest(bytesFromText(key), plainSecret, configuration).value };
 }
 
-/** Nearly all Secrets have the first key. */
-const nameAt = (index: number) => keyNames[index % 100 === 0 ? (index / 100) % keyNames.length : 0] ?? '';
+/** Half of the Secrets have the first key. */
+const nameAt = (index: number) => keyNames[index % 2 === 0 ? 0 : (index >> 1) % keyNames.length] ?? '';
 const healthySecret = (index: number) => seal(secretKey(index), nameAt(index));
 
 /** `showsInLabel` is true if it can be found without keys. */
@@ -188,8 +188,27 @@ describe('a fault that is planted in backups @slow', function () {
     expectNonePassed(trials);
   });
 
+  it('is found among ten times the sample of an audit', async () => {
+    const count = 50_000;
+    await etcd.etcdctl(['del', '--prefix', '/registry/secrets/']);
+    await writeFile(join(folder, 'one.json'), configurationWith([providerWith('aesgcm', ['key0'])]));
+    const faulty = seededRandom(7919 * 7919).below(count);
+    const secrets = Array.from({ length: count }, (_, index) =>
+      seal(secretKey(index), 'key0', index === faulty ? 'other' : ''),
+    );
+    await putAll(secrets);
+    const saved = await run(`snapshot save many.db ${cluster} --encryption-configuration one.json`);
+    const checked = await run('snapshot check many.db --encryption-configuration one.json');
+    expectNonePassed(
+      new Map([
+        ['save', !saved.stdout.includes('Not readable: 1 Secret.')],
+        ['check', !checked.stdout.includes('key0 (1 of 50,000 secrets)')],
+      ]),
+    );
+  });
+
   it('does not pass the health check if the file is too large to be read', async () => {
-    await save('large.db');
+    await copyFile(join(folder, 'healthy.db'), join(folder, 'large.db'));
     await truncate(join(folder, 'large.db'), 640 * 1024 ** 2);
     const connection = { name: 'a', endpoints: etcd.endpoints, backups: join(folder, 'large.db') };
     await writeFile(join(folder, 'settings.json'), JSON.stringify({ 'etcdscope.connections': [connection] }));

@@ -31,13 +31,16 @@ function audit(total: number, plaintext: number, changes: Partial<AuditReport> =
 
 describe('the result of a saved snapshot', () => {
   const textOf = (result: Partial<SavedResult>) => {
-    const { sentence, detail, isWarning } = savedText({ saved, isQuorumLost: false, ...result });
+    const { sentence, detail, isWarning } = savedText({ saved, isQuorumLost: false, audit: audit(0, 0), ...result });
     return { text: `${sentence} ${detail}`.trim(), isWarning };
   };
 
   it('says how its Secrets are encrypted', () => {
     assert.deepEqual(textOf({}), { text: facts, isWarning: false });
-    assert.deepEqual(textOf({ audit: audit(0, 0) }), { text: facts, isWarning: false });
+    assert.deepEqual(textOf({ audit: undefined }), {
+      text: `${facts} Its values could not be checked for plaintext. Store the file encrypted.`,
+      isWarning: true,
+    });
     assert.deepEqual(textOf({ audit: audit(312, 0) }), {
       text: `${facts} Labeled as encrypted with key2: 312 Secrets.`,
       isWarning: false,

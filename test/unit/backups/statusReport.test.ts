@@ -52,9 +52,15 @@ describe('the status of a snapshot in words', () => {
     );
     const cut = textOf({ damage, digest: 'absent', fileSize: 2_000_000 });
     assert.match(cut, /✕ Incomplete: [\s\S]*it has 1\.91 MiB \(2,000,000 bytes\) of 3\.59 MiB \(3,768,320 bytes\)/);
-    assert.doesNotMatch(cut, /skip-hash-check|As reported by `etcdutl/);
+    assert.doesNotMatch(cut, /skip-hash-check|Open the file|As reported by `etcdutl/);
     assert.match(textOf({ validMetaPages: 1 }), /One of the two meta pages is corrupted/);
     assert.match(textOf({}, true), /has changed since it was opened/);
+  });
+
+  it('offers no audit of Secrets for a snapshot without Kubernetes', () => {
+    const offersAudit = (hasKubernetes: boolean | undefined) =>
+      statusReport({ ...subject, hasKubernetes }, description).actions.some(({ id }) => id === 'auditEncryption');
+    assert.deepEqual([true, undefined, false].map(offersAudit), [true, true, false]);
   });
 
   it('names users and roles, and keeps what they are called from being Markdown', () => {

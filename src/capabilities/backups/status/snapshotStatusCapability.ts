@@ -1,6 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import { throwIfUnexpected } from '#core/base/errors';
 import { describeSnapshot } from '#core/snapshot/openSnapshot';
 import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
+import { frontEnd } from '#report/frontEnd';
 import { type Capability, inputOf, jsonFormat } from '../../capability';
 import { storesKubernetes } from '../../knownRegistries';
 import { corruptionSentence } from '../../sourceFacts';
@@ -31,8 +33,12 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
     if (isCutOff(description) || description.digest === 'wrong' || description.extraBytes > 0) {
       completeness?.omit(corruptionSentence());
     }
-    const isWhole = !isCutOff(description) && description.damage.unreadablePages === 0;
-    const hasKubernetes = opened && isWhole ? await storesKubernetes(opened.reader) : undefined;
+    // It only decides which buttons are offered, and a terminal has none.
+    const isAsked =
+      opened && !frontEnd.isTerminal && !isCutOff(description) && description.damage.unreadablePages === 0;
+    const hasKubernetes = isAsked
+      ? await storesKubernetes(opened.reader).catch(error => void throwIfUnexpected(error, 'cancelled'))
+      : undefined;
     const subject = { name, path: file?.path ?? databasePath, isChanged, hasKubernetes, ...(kine && { kine }) };
     const restoreFacts = conceal && opened ? await describeRestoreFacts(opened, signal) : undefined;
     return { subject, description, restoreFacts };
@@ -42,7 +48,7 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
     return { ...report, verdict: { ...report.verdict, detail: [report.verdict.detail, ...restoreFacts].join(' ') } };
   },
   formats: [
-    jsonFormat(l10n.t('all numbers'), ({ subject, description }) => ({
+    jsonFormat(l10n.t('all numbers'), ({ subject: { hasKubernetes: _, ...subject }, description }) => ({
       ...subject,
       verdict: statusReport(subject, description).verdict,
       status: description.status,
