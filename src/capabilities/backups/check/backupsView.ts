@@ -133,6 +133,7 @@ function describeUnsettled({ id }: BackupCheck): string {
     newest: l10n.t('It is unknown which backup is the newest'),
     age: l10n.t('The newest backup is intact, but its age is unknown'),
     cluster: l10n.t('The newest backup is intact, but it could not be compared with the cluster'),
+    size: l10n.t('The newest backup is intact, but its size could not be compared with the cluster'),
     encryption: l10n.t('The newest backup is intact, but it is unknown whether the API servers can read it'),
     drill: l10n.t('The newest backup is intact, but the drill did not run'),
   };
