@@ -30,8 +30,8 @@ export function cellText(cell: Cell, now: number): string {
   return before + formatKubectlDuration(now - time) + after;
 }
 
-/** Compare two of them with {@link compareSortValues}. */
-export type SortValue = number | string;
+/** Compare two of them with {@link compareSortValues}. An integer that a double would round is a bigint. */
+export type SortValue = number | bigint | string;
 
 /**
  * Returns what a cell is sorted by. It does not change while time passes: ages ascend from the youngest, a Job that
@@ -39,9 +39,17 @@ export type SortValue = number | string;
  */
 export function cellSortValue(cell: Cell): SortValue {
   if (typeof cell === 'string') {
-    return /^\d+$/.test(cell) ? Number(cell) : (measureCell(cell) ?? cell);
+    return parseNumber(cell) ?? measureCell(cell) ?? cell;
   }
   return cell.before ? Number.parseInt(cell.before, 10) : Number.MAX_SAFE_INTEGER / 2 - cell.time;
+}
+
+function parseNumber(cell: string): number | bigint | undefined {
+  if (!/^[+-]?\d+(\.\d+)?(e[+-]?\d+)?$/i.test(cell)) {
+    return undefined;
+  }
+  const number = Number(cell);
+  return Number.isSafeInteger(number) || /[.e]/i.test(cell) ? number : BigInt(cell);
 }
 
 let collator: Intl.Collator | undefined;
@@ -51,12 +59,13 @@ export function compareSortValues(one: SortValue, other: SortValue): number {
   if (one === other) {
     return 0;
   }
-  if (typeof one === 'number') {
-    return typeof other === 'number' ? one - other : 1;
+  if (typeof one !== 'string') {
+    // A bigint and a number can be compared exactly, but not subtracted.
+    return typeof other === 'string' ? 1 : Number(one > other) - Number(one < other);
   }
   // Creating a collator takes milliseconds, which the command line should not pay.
   collator ??= new Intl.Collator(undefined, { numeric: true });
-  return typeof other === 'number' ? -1 : collator.compare(one, other);
+  return typeof other === 'string' ? collator.compare(one, other) : -1;
 }
 
 const secondsIn = { s: 1, m: 60, h: 3600, d: 86_400, y: 365 * 86_400 } as const;
@@ -84,10 +93,15 @@ export function formatKubectlDuration(milliseconds: number): string {
 
 /** Returns the seconds of a duration, or the bytes of a capacity, to sort by; undefined for any other cell. */
 export function measureCell(cell: string): number | undefined {
-  const [, size, prefix] = /^(\d+)([KMGTP])i$/.exec(cell) ?? [];
+  const [, size, prefix] = /^(\d+(?:\.\d+)?)([KMGTP])i$/.exec(cell) ?? [];
   if (prefix) {
     return Number(size) * 1024 ** ' KMGTP'.indexOf(prefix);
   }
-  const [, first, unit, second = 0, smaller = 's'] = /^(\d+)([smhdy])(?:(\d+)([smhd]))?$/.exec(cell) ?? [];
-  return unit ? Number(first) * secondsIn[unit as Unit] + Number(second) * secondsIn[smaller as Unit] : undefined;
+  const [, minus, first, unit, second = 0, smaller = 's'] =
+    /^(-?)(\d+(?:\.\d+)?)([smhdy])(?:(\d+)([smhd]))?$/.exec(cell) ?? [];
+  if (!unit) {
+    return undefined;
+  }
+  const seconds = Number(first) * secondsIn[unit as Unit] + Number(second) * secondsIn[smaller as Unit];
+  return minus ? -seconds : seconds;
 }
