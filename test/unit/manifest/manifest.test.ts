@@ -111,6 +111,17 @@ describe('manifest', () => {
     );
   });
 
+  it('names only commands that exist in its links, and in the events that complete a step of the walkthrough', () => {
+    const declared = new Set(contributed.commands.map(({ command }) => command));
+    const all = [manifestText, ...Object.values(texts)].join('\n');
+    const named = [...all.matchAll(/(?:onCommand:|command:(?:toSide:)?)(etcdscope\.\w+)/g)].map(([, id = '']) => id);
+    assert.ok(named.includes(commands.openSample));
+    assert.deepEqual(
+      named.filter(id => !declared.has(id)),
+      [],
+    );
+  });
+
   it('refers to pictures that exist', () => {
     for (const [, path] of manifestText.matchAll(/"(media\/[^"]+\.(?:svg|png))"/g)) {
       assert.ok(path && existsSync(join(repositoryRoot, path)), path);
