@@ -127,7 +127,7 @@ function formats(): readonly FormatItem[] {
   return [
     {
       label: 'JSON Lines',
-      detail: l10n.t('Every byte, and the time to live of each lease. This is the only format that Import Keys reads.'),
+      detail: l10n.t('Every byte, and the time to live of each lease. Choose this format to import the keys later.'),
       format: 'jsonLines',
       ending: 'jsonl',
     },
