@@ -15,8 +15,9 @@ import { type KeyValue, laterRevision, noValue } from '../base/keyValue';
 import { pause } from '../base/timers';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
+import { canReadAny } from '../keyspace/readableKeyspace';
 import { type ListedKeys, readKeys, type ValueBudget } from '../keyspace/readKeys';
-import type { Span } from '../keyspace/spans';
+import { isInSpans, type Span } from '../keyspace/spans';
 import { walkSpans } from '../keyspace/walkValues';
 import { followSpans } from './internal/live/followSpans';
 import { isFatalToConnection, type Watchable, type WatchEvent } from './watchKeys';
@@ -291,7 +292,25 @@ export class LiveRows<Cells> implements Disposable {
       }
     }
     throwIfAborted(signal);
+    this.requireReadable(spans);
     return revision ?? 0n;
+  }
+
+  /**
+   * A reader omits the keys that the user may not read, which must not be taken for their deletion.
+   * @throws EtcdscopeError `auth.permissionDenied` if the user can read no span, or no longer the key of a row in them.
+   */
+  private requireReadable(spans: readonly Span[]): void {
+    const { reader } = this.options;
+    const parts = reader.knownParts;
+    if (!parts || spans.length === 0) {
+      return;
+    }
+    const hasLostRow = [...this.known.values()].some(({ key }) => isInSpans(key, spans) && !isInSpans(key, parts));
+    if (hasLostRow || !spans.some(span => canReadAny(reader, span))) {
+      reader.awaitGrant?.(spans);
+      throw new EtcdscopeError('auth.permissionDenied');
+    }
   }
 
   /** Lists the keys without their values, and removes the rows of those that are gone. */
@@ -325,6 +344,7 @@ export class LiveRows<Cells> implements Disposable {
       }
     }
     throwIfAborted(signal);
+    this.requireReadable(spans);
     for (const id of this.known.keys()) {
       if (!found.has(id)) {
         this.remove(id, { wasMissed: true });

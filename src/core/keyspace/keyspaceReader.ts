@@ -19,6 +19,15 @@ export interface KeyspaceReader {
   /** The first revision of a write-ahead log at which it has all keys; 0n or absent if that is each one. */
   readonly completeSince?: bigint;
 
+  /**
+   * Present if the user can read only these parts of the keyspace, as far as is known. A range then omits all other
+   * keys, so a key outside of these parts can exist although no range returns it.
+   */
+  readonly knownParts?: readonly Required<KeyRange>[] | undefined;
+
+  /** Makes {@link knownParts} include these spans soon after the user is permitted to read them. */
+  awaitGrant?(spans: readonly Required<KeyRange>[]): void;
+
   /** When revisions were written; only for a live cluster. */
   readonly clock?: RevisionClock | undefined;
 

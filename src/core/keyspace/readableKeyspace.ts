@@ -1,6 +1,7 @@
 /** The parts of a keyspace that a user is permitted to read or write. */
 
 import { equalBytes } from '../base/bytes';
+import { Emitter } from '../base/emitter';
 import { hasCode, throwUnless } from '../base/errors';
 import type { KeyRange } from '../base/keyRange';
 import { endOfKeyspace, isBeforeRangeEnd, isInRange, nextKey, prefixEnd, reachesRangeEnd } from '../base/keyRange';
@@ -8,7 +9,7 @@ import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../base/k
 import type { KeyspaceReader } from './keyspaceReader';
 import { limitedReader } from './limitedReader';
 import type { Span } from './spans';
-import { clipSpansToRange, unitedSpans } from './spans';
+import { clipSpansToRange, subtractSpans, unitedSpans } from './spans';
 
 /** A source that can report the permissions of its user. */
 export interface PermittingReader extends KeyspaceReader {
@@ -35,16 +36,29 @@ const everyKey: Span = { key: new Uint8Array([0]), rangeEnd: endOfKeyspace };
  */
 const unreachableRevision = 2n ** 63n - 1n;
 
+/** Milliseconds between two attempts to read the parts that are awaited, and how many such parts are tried. */
+const grantCheckPause = 3000;
+const maxAwaitedParts = 4;
+
 /**
  * The part of the keyspace that the user can read. etcd denies a range if the user may not read one of its keys, so for
  * such a user no request that begins at the root of the keyspace would succeed.
  *
  * This costs nothing until a range is denied. Then it reads the roles of the user, and again whenever a range is denied
- * although the roles seemed to permit it.
+ * although the roles seemed to permit it, or a part that the user has lost is permitted again.
  */
 export class ReadableKeyspace implements KeyspaceReader {
   private limited: { readonly reader: KeyspaceReader; readonly parts: readonly Span[] } | undefined;
   private update: Promise<void> | undefined;
+  /** What the user could read when that was last found out, which can be everything or nothing. */
+  private granted: readonly Span[] | undefined;
+  /** Parts that the user cannot read, but could read earlier, or that a view waits for. */
+  private awaited: readonly Span[] = [];
+  private grantsCheckedAt = Number.NEGATIVE_INFINITY;
+  private readonly changes = new Emitter<void>();
+
+  /** Fires when the user turns out to have different permissions than before, and before a read returns by them. */
+  readonly onDidChangeParts = this.changes.event;
 
   constructor(private readonly source: PermittingReader) {}
 
@@ -67,25 +81,45 @@ export class ReadableKeyspace implements KeyspaceReader {
    * @throws whatever the source throws.
    */
   async parts(options?: CallOptions): Promise<readonly Span[] | undefined> {
-    try {
-      await this.source.range({ ...everyKey, countOnly: true, revision: unreachableRevision }, options);
-    } catch (error) {
-      if (hasCode(error, 'auth.permissionDenied')) {
-        await this.readPermissions();
-        return this.knownParts;
-      }
-      throwUnless(error, 'revision.future');
+    if (await this.isPermitted(everyKey, options)) {
+      this.setGranted([everyKey]);
+    } else {
+      await this.readPermissions();
     }
-    this.limited = undefined;
-    return undefined;
+    return this.knownParts;
+  }
+
+  awaitGrant(spans: readonly Span[]): void {
+    const wanted = unitedSpans([...spans, ...this.awaited]);
+    this.awaited = subtractSpans(wanted, this.granted ?? []).slice(0, maxAwaitedParts);
+  }
+
+  /**
+   * Finds out whether the user can read an awaited part now. No other request would show that, because none is sent for
+   * such a part. It tries the parts instead of reading the roles, which etcd stores in its log like a write. Sends
+   * nothing if no part is awaited, or if it has just tried. Never rejects.
+   */
+  async checkGrants(options?: CallOptions): Promise<void> {
+    if (this.awaited.length === 0 || performance.now() - this.grantsCheckedAt < grantCheckPause) {
+      return;
+    }
+    this.grantsCheckedAt = performance.now();
+    try {
+      const answers = await Promise.all(this.awaited.map(part => this.isPermitted(part, options)));
+      if (answers.includes(true)) {
+        await this.readPermissions();
+      }
+    } catch {
+      // The known parts stay as they are, and the next read reports an error that lasts.
+    }
   }
 
   range(request: RangeRequest, options?: CallOptions): Promise<RangeResult> {
-    return this.read(reader => reader.range(request, options));
+    return this.read(reader => reader.range(request, options), options);
   }
 
   ranges(requests: readonly RangeRequest[], options?: CallOptions): Promise<readonly RangeResult[]> {
-    return this.read(reader => reader.ranges(requests, options));
+    return this.read(reader => reader.ranges(requests, options), options);
   }
 
   async *stream(request: RangeRequest, options?: CallOptions): AsyncGenerator<readonly KeyValue[], void, undefined> {
@@ -95,7 +129,23 @@ export class ReadableKeyspace implements KeyspaceReader {
     }
   }
 
-  private async read<Result>(ask: (reader: KeyspaceReader) => Promise<Result>): Promise<Result> {
+  private async isPermitted(span: Span, options: CallOptions | undefined): Promise<boolean> {
+    try {
+      await this.source.range({ ...span, countOnly: true, revision: unreachableRevision }, options);
+      return true;
+    } catch (error) {
+      throwUnless(error, 'revision.future', 'auth.permissionDenied');
+      return hasCode(error, 'revision.future');
+    }
+  }
+
+  private async read<Result>(
+    ask: (reader: KeyspaceReader) => Promise<Result>,
+    options: CallOptions | undefined,
+  ): Promise<Result> {
+    if (this.awaited.length > 0) {
+      await this.checkGrants(options);
+    }
     const { limited } = this;
     try {
       return await ask(limited?.reader ?? this.source);
@@ -120,8 +170,18 @@ export class ReadableKeyspace implements KeyspaceReader {
   }
 
   private async limitToPermissions(): Promise<void> {
-    const parts = await findLimit(this.source, ({ canRead }) => canRead);
-    this.limited = parts?.length ? { reader: limitedReader(this.source, parts), parts } : undefined;
+    this.setGranted((await findLimit(this.source, ({ canRead }) => canRead)) ?? [everyKey]);
+  }
+
+  private setGranted(parts: readonly Span[]): void {
+    const before = this.granted ?? parts;
+    const isLimited = parts.length > 0 && !isEverything(parts);
+    this.granted = parts;
+    this.limited = isLimited ? { reader: limitedReader(this.source, parts), parts } : undefined;
+    if (!areSameSpans(before, parts)) {
+      this.awaitGrant(before);
+      this.changes.fire();
+    }
   }
 }
 
@@ -143,8 +203,19 @@ async function findLimit(
   return parts && isEverything(parts) ? undefined : parts;
 }
 
-function isEverything([first]: readonly Span[]): boolean {
-  return first !== undefined && equalBytes(first.key, everyKey.key) && equalBytes(first.rangeEnd, everyKey.rangeEnd);
+function isEverything(parts: readonly Span[]): boolean {
+  return areSameSpans(parts, [everyKey]);
+}
+
+function areSameSpans(spans: readonly Span[], others: readonly Span[]): boolean {
+  const isSame = ({ key, rangeEnd }: Span, other: Span | undefined) =>
+    other !== undefined && equalBytes(key, other.key) && equalBytes(rangeEnd, other.rangeEnd);
+  return spans.length === others.length && spans.every((span, index) => isSame(span, others[index]));
+}
+
+/** Returns false if the user is known to have no permission to read any key of a range. */
+export function canReadAny({ knownParts }: Pick<KeyspaceReader, 'knownParts'>, range: KeyRange): boolean {
+  return !knownParts || clipSpansToRange(knownParts, spanOf(range)).length > 0;
 }
 
 /**

@@ -13,6 +13,7 @@ import { throwIfAborted } from '#core/base/errors';
 import { isInRange, type KeyRange, prefixRange } from '#core/base/keyRange';
 import { type KeyspaceReader, maxRangesTogether, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import type { LevelChild, LevelCursor } from '#core/keyspace/levelChild';
+import { canReadAny } from '#core/keyspace/readableKeyspace';
 import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { PageSource } from './levelPages';
 import { extendLevel, listAdjacentPage, listPage, rowsOfChildren, startAround, withDeletedRows } from './levelPages';
@@ -93,6 +94,11 @@ export class ConnectionTree implements Disposable {
   /** True if the user can read only parts of the keyspace. */
   get isLimited(): boolean {
     return this.options.isLimited?.() ?? false;
+  }
+
+  /** Returns false if the user is known to have no permission to read any key of a range. */
+  canReadAny(range: KeyRange): boolean {
+    return canReadAny(this.source, range);
   }
 
   /** The rows above those of the first level. They are in no level, but a directory among them has its own. */
@@ -365,7 +371,8 @@ export class ConnectionTree implements Disposable {
   private pageSource(): PageSource {
     const { delimiter, isLimited, readableParts } = this.options;
     const { reader, signal, layout } = this;
-    return { reader, signal, layout, delimiter, limit: this.pageSize, isLimited, readableParts };
+    const permissions = { isLimited, readableParts, canReadAny: (range: KeyRange) => this.canReadAny(range) };
+    return { reader, signal, layout, delimiter, limit: this.pageSize, ...permissions };
   }
 
   /** Makes rows children of a level. The caller adds them to its rows. */

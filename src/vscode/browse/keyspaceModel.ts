@@ -210,6 +210,8 @@ export class KeyspaceModel implements Disposable {
     });
     tree.layout = this.Layout && new this.Layout(tree);
     this.trees.set(connectionId, tree);
+    const following = readable?.onDidChangeParts(() => this.followPermissions(tree));
+    tree.signal.addEventListener('abort', () => following?.dispose(), { once: true });
     return tree;
   }
 
@@ -344,6 +346,14 @@ export class KeyspaceModel implements Disposable {
     const node: LoadMoreNode = { kind: 'loadMore', connectionId, parent, page, shown: rows.length, isLoading: false };
     this.loadMoreNodes[page].set(level, node);
     return node;
+  }
+
+  /** Lists everything again, as a refresh does. The rows that the user can no longer read then leave without a mark. */
+  private followPermissions(tree: ConnectionTree): void {
+    tree.invalidate(tree.root);
+    // New rows are read at once, whereas the old ones wait longer after each denial.
+    tree.setFavorites([]);
+    this.show(tree.root);
   }
 
   private followList(): void {

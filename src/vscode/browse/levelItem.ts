@@ -39,12 +39,13 @@ export function prefixItem(
   // An expanded row is not drawn again, so only its decoration marks it.
   const changed = node.favorite?.hasChanged && !isExpanded && l10n.t('changed');
   const age = node.outdatedSince !== undefined && l10n.t('not current');
+  const doubt = node.favorite?.isDenied ? l10n.t('permission denied') : age;
   const problems = describeProblems(node, isExpanded);
   // The number is before the problems, because a narrow view cuts off the end.
   const storedName = note !== undefined && !node.favorite && shortened(node.name);
-  const words = [changed, age, hasCount && numberText(node.count), ...problems, storedName];
+  const words = [changed, doubt, hasCount && numberText(node.count), ...problems, storedName];
   item.description = presentItems(words).join(' · ');
-  const sentences = presentItems([changed, age, hasCount && keysText(node.count), ...problems]);
+  const sentences = presentItems([changed, doubt, hasCount && keysText(node.count), ...problems]);
   item.tooltip = tooltipOf(node.prefix, ...sentences);
   const described = describeRegistryKey(node.prefix, etcdPrefixes);
   item.contextValue = tokens('prefix', traits, {
@@ -151,6 +152,7 @@ export function keyTooltip(node: KeyNode, etcdPrefixes: EtcdPrefixes, ...notes: 
 function sentencesOf({ key, details, favorite }: KeyNode): readonly string[] {
   return presentItems([
     favorite?.hasChanged && l10n.t('Changed since you last opened it'),
+    favorite?.isDenied && l10n.t('You have no permission to read this key'),
     key.length > maxDocumentKey && l10n.t('Too long to open: you can copy or delete this key'),
     details?.isPlaintextSecret && l10n.t('Not encrypted at rest: readable by anyone with access to etcd'),
     ...(details ? detailSentences(details, Date.now()) : []),

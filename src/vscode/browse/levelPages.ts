@@ -1,8 +1,11 @@
 /** Reads the pages of a level. Loaded when the first level is listed. */
 
 import { emptyBytes } from '#core/base/bytes';
+import { EtcdscopeError } from '#core/base/errors';
+import { type KeyRange, prefixRange } from '#core/base/keyRange';
 import type { CallOptions } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { keyText } from '#core/keyspace/keyText';
 import { childOfKey, chooseLevel, type LevelCursor } from '#core/keyspace/levelChild';
 import { type LevelPage, listLevel } from '#core/keyspace/listLevel';
 import { listPageBefore, type PageBefore, startOfPageBefore } from '#core/keyspace/pageBefore';
@@ -34,6 +37,8 @@ export interface PageSource {
   readonly layout?: TreeLayout | undefined;
   /** Returns true if the user could read only parts of the keyspace at the last request. */
   isLimited?(): boolean;
+  /** Returns false if the user could read no key of a range at the last request. */
+  canReadAny?(range: KeyRange): boolean;
   /** Returns the parts of the keyspace that the user can currently read; undefined for the whole keyspace. */
   readableParts?(options: CallOptions): Promise<readonly Span[] | undefined>;
 }
@@ -44,12 +49,18 @@ const maxRegistries = 16;
 /**
  * Returns the page at `next`, or the one at the start of the loaded rows if `next` is absent. Its rows show what they
  * mean to Kubernetes, also if their API server is newer than the connection.
+ * @throws EtcdscopeError `auth.permissionDenied` for a directory in which the user can read nothing; what the reader
+ * throws.
  */
 export async function listPage(
   source: PageSource,
   level: Pick<LoadedLevel, 'parent' | 'start' | 'next'>,
 ): Promise<LevelPage> {
   const page = await listChildren(source, level);
+  const prefix = prefixOf(level.parent);
+  if (source.canReadAny?.(prefixRange(prefix)) === false) {
+    throw new EtcdscopeError('auth.permissionDenied', { prefix: keyText(prefix) });
+  }
   const unknown = page.children.filter(({ key }) => registryOfKey(key, source.reader.etcdPrefixes) === undefined);
   const prefixes = new Set(unknown.flatMap(({ key }) => possibleRegistryOf(key) ?? []));
   if (prefixes.size > 0) {

@@ -68,8 +68,11 @@ export interface ConnectionNode extends ConnectionTarget {
 interface FavoriteTraits {
   /** The id of the usual row of the favorite that this row is, or is in. It makes the ids of both rows different. */
   within?: string | undefined;
-  /** Present for the row of the favorite itself. Its state is unknown until `isRead`. */
-  favorite?: { readonly isRead: boolean; hasChanged: boolean };
+  /**
+   * Present for the row of the favorite itself. Its state is unknown unless `isRead`. `isDenied` if the reason is that
+   * the user may not read it.
+   */
+  favorite?: { readonly isRead: boolean; readonly isDenied?: boolean; hasChanged: boolean };
 }
 
 export interface PrefixNode extends ConnectionTarget, FavoriteTraits {

@@ -37,7 +37,9 @@ export type ExternalChange =
   | { readonly kind: 'changed'; readonly revision: bigint; readonly isRestored: boolean }
   | { readonly kind: 'deleted' }
   /** Deleted because its lease expired or was revoked. */
-  | { readonly kind: 'leaseEnded' };
+  | { readonly kind: 'leaseEnded' }
+  /** The user may no longer read the key, so it is unknown whether it has changed. */
+  | { readonly kind: 'denied' };
 
 interface SaveAttempt {
   /** Number of stats that were answered with the base for this attempt. */

@@ -216,8 +216,7 @@ export class NamespaceLayout implements TreeLayout {
     const { root } = this.tree;
     // The NUL keeps this id apart from the names of groups of connections.
     const id = `\0${root.connectionId} ${kind} ${keyText(bytesFromText(name))}`;
-    const isGone = () =>
-      kind === 'namespace' && this.listing?.hasAllNamespaces === true && !this.listing.namespaces.has(name);
+    const isGone = () => kind === 'namespace' && this.isKnownToBeGone(name);
     const children = async () => {
       if (kind === 'namespace') {
         await this.open(name);
@@ -234,6 +233,15 @@ export class NamespaceLayout implements TreeLayout {
     };
     this.groups.set(id, group);
     return group;
+  }
+
+  private isKnownToBeGone(namespace: string): boolean {
+    const { listing, tree } = this;
+    if (!listing?.hasAllNamespaces || listing.namespaces.has(namespace)) {
+      return false;
+    }
+    const keys = listing.namespaceDirectories.map(directory => concatBytes(directory, bytesFromText(namespace)));
+    return keys.some(key => tree.canReadAny({ key }));
   }
 
   private rowsIn(group: GroupNode): LevelNode[] {

@@ -64,7 +64,11 @@ export class LiveFavorites {
     });
     live.onDidChange(() => {
       const [found] = live.rows.values();
-      if (live.revision > 0n) {
+      const { freshness } = live;
+      if (freshness.kind === 'stale' && hasCode(freshness.error, 'auth.permissionDenied')) {
+        row.details = undefined;
+        this.showDenial(row);
+      } else if (live.revision > 0n) {
         row.details = found?.cells;
         row.deletedAt = found ? undefined : (row.deletedAt ?? Date.now());
         this.compare(row, { revision: live.revision, count: live.rows.size }, found?.modRevision ?? 0n);
@@ -96,15 +100,25 @@ export class LiveFavorites {
         readAt = startedAt;
         this.compare(row, current, lastWrite);
       } catch (error) {
-        if (row.outdatedSince === undefined && !hasCode(error, 'cancelled') && !isOutage(error)) {
-          logProblem(error);
+        if (hasCode(error, 'auth.permissionDenied')) {
+          this.showDenial(row);
+        } else {
+          if (row.outdatedSince === undefined && !hasCode(error, 'cancelled') && !isOutage(error)) {
+            logProblem(error);
+          }
+          row.outdatedSince = readAt;
+          changed(row);
         }
-        row.outdatedSince = readAt;
-        changed(row);
       }
       const time = Math.min(maxPause, Math.max(pollInterval, (Date.now() - startedAt) * pauseFactor));
       await pause(time, signal).catch(() => undefined);
     }
+  }
+
+  private showDenial(row: LevelNode): void {
+    row.deletedAt = undefined;
+    row.favorite = { isRead: false, isDenied: true, hasChanged: false };
+    this.options.changed(row);
   }
 
   /** @param lastWrite The revision of a write to the favorite that is known; 0n if none is. */

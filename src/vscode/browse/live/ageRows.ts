@@ -13,6 +13,9 @@ const markTime = 3000;
 
 /** Returns what the row of a key shows beside its name at this moment. */
 export function keyDescription({ details, favorite }: KeyNode): string | undefined {
+  if (favorite?.isDenied) {
+    return l10n.t('permission denied');
+  }
   const texts = details && detailTexts(details, Date.now());
   return (favorite?.hasChanged ? [l10n.t('changed'), ...(texts ?? [])] : texts)?.join(' · ');
 }

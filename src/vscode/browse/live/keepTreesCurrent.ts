@@ -42,6 +42,7 @@ export function keepTreesCurrent(view: ShownTrees, services: TreeServices): Disp
       showsChildren: row => view.showsChildren(row),
       showsRowDetails: () => view.showsRowDetails(),
       isCutOff: () => connections.find(connectionId)?.condition?.outage !== undefined,
+      checkGrants: () => void connections.find(connectionId)?.source?.readable?.checkGrants({ signal: tree.signal }),
       readSecrets: () => (isCurrent ? facts?.secrets(connectionId) : undefined),
       logProblem: error => log.error('Keeping the tree current', error),
     });

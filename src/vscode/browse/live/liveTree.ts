@@ -34,6 +34,8 @@ export interface LiveTreeOptions {
   showsRowDetails(): boolean;
   /** Returns true while the cluster is known not to answer. */
   isCutOff(): boolean;
+  /** See `ReadableKeyspace.checkGrants`. */
+  checkGrants(): void;
   /** Returns what is known about all Secrets. */
   readSecrets(): SecretsReading | undefined;
   logProblem(error: unknown): void;
@@ -117,7 +119,9 @@ export class LiveTree implements Disposable {
    */
   async poll(minAge = 0): Promise<void> {
     this.update();
-    if (!this.options.isCutOff()) {
+    if (!this.options.isCutOff() && this.shown.length > 0) {
+      // A user who can read nothing has no level that is polled.
+      this.options.checkGrants();
       const counted = this.shown.filter(level => !this.liveLevels.get(level)?.coversLevel);
       await this.poller?.poll(counted.filter(({ readAt = 0 }) => Date.now() - readAt >= minAge));
     }

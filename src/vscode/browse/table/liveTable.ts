@@ -16,7 +16,7 @@ import type { ContentColumn, RowCells, TableRow } from './rowCells';
 import { parseRowFilter } from './rowFilter';
 import { type ListEntry, RowList } from './rowList';
 import { RowSelection } from './rowSelection';
-import { lockColumn, type TableContent, timeToLiveColumn } from './tableContent';
+import { listReadableSpans, lockColumn, type TableContent, timeToLiveColumn } from './tableContent';
 
 /** Kubernetes supports 150,000 Pods. */
 export const maxLiveRows = 150_000;
@@ -83,6 +83,9 @@ export class LiveTable extends DisposableOwner {
       this.takeAll(changes);
       onChange();
     });
+    if (source.readable) {
+      this.disposables.add(source.readable.onDidChangeParts(() => this.followPermissions()));
+    }
   }
 
   get freshness(): RowsFreshness {
@@ -145,7 +148,14 @@ export class LiveTable extends DisposableOwner {
   follow(): void {
     if (!this.isFollowing && this.freshness.kind !== 'fixed') {
       this.isFollowing = true;
-      this.live.follow({ spans: this.content.spans, maxWatches });
+      this.live.follow({ spans: listReadableSpans(this.content), maxWatches });
+    }
+  }
+
+  private followPermissions(): void {
+    if (this.isFollowing) {
+      this.isFollowing = false;
+      this.follow();
     }
   }
 
@@ -231,7 +241,7 @@ export class LiveTable extends DisposableOwner {
 
   /**
    * Returns the rows on screen, and a screen of rows above and below them. Call it once a second while the page is
-   * visible: ages count, and it starts to read the leases on screen that are due.
+   * visible: ages count, and it starts to read the leases on screen that are due, and to try lost permissions.
    * @param tokens The words for the conditions of the menus that depend on the connection.
    */
   draw(tokens: string, now = Date.now()): TableRowsView {
@@ -241,6 +251,7 @@ export class LiveTable extends DisposableOwner {
     const from = Math.max(first, top - visibleRows);
     this.mustScroll = false;
     if (this.isFollowing) {
+      void this.content.source.readable?.checkGrants();
       this.remainingTimes?.refresh(list.slice(top, top + visibleRows + 1).flatMap(({ row }) => row.cells.lease ?? []));
     }
     return {

@@ -36,8 +36,6 @@ export interface TableContent extends RowFormat {
   readonly prefix: Uint8Array;
   /** Undefined if the keys are no objects. */
   readonly place: ObjectsPlace | undefined;
-  /** The parts of the prefix that the user can read. etcd refuses a watch that includes any other key. */
-  readonly spans: readonly Span[];
   /** From when ages count, in milliseconds since 1970; undefined for the present. */
   readonly time: number | undefined;
 }
@@ -69,14 +67,19 @@ export async function openTableContent(
   delimiter = '/',
 ): Promise<TableContent> {
   const place = findObjectsPlace(prefix, source.etcdPrefixes);
-  const [format, parts, time] = await Promise.all([
+  const [format, time] = await Promise.all([
     place ? openObjectFormat(source, prefix, place, context) : createKeyFormat(prefix, delimiter, source.etcdPrefixes),
-    source.readable?.parts({ signal: context.signal }),
     place && !currentStore(source) ? findAgeTime(source, source.reader, context) : undefined,
+    source.readable?.parts({ signal: context.signal }),
   ]);
+  return { ...format, source, prefix, place, time };
+}
+
+/** Returns the parts of the prefix that the user can read. etcd refuses a watch that includes any other key. */
+export function listReadableSpans({ source, prefix }: TableContent): readonly Span[] {
   const range = prefixRange(prefix);
-  const readable = commonReadableParts(range, [parts]);
-  return { ...format, source, prefix, place, spans: readable?.length ? readable : [range], time };
+  const readable = commonReadableParts(range, [source.readable?.knownParts]);
+  return readable?.length ? readable : [range];
 }
 
 const problemsByHealth: Readonly<Record<ObjectCells['health'], ProblemState | undefined>> = {

@@ -10,13 +10,18 @@ const restTime = 300;
 
 /** Milliseconds before a failed watch is retried, because a server can refuse every attempt. */
 const retryTime = 1000;
+/** The same after a missing permission, which lasts until somebody grants it. */
+const deniedRetryTime = 5000;
 
 /** Watches the key that a view shows, because other clients write it too. */
 export class KeyFollower {
   private watched: { readonly store: EtcdReader; readonly key: Uint8Array } | undefined;
   private controller = new AbortController();
 
-  /** @param didChange Called after a change, and whenever there may have been one: also when the watch begins. */
+  /**
+   * @param didChange Called after a change, and whenever there may have been one: also when the watch begins, and when
+   * the user may no longer read the key.
+   */
   constructor(
     private readonly services: Pick<Services, 'connections' | 'log'>,
     private readonly didChange: () => void,
@@ -51,12 +56,14 @@ async function followKey(
   didChange: () => void,
 ): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
+  let wasDenied = false;
   signal.addEventListener('abort', () => clearTimeout(timer), { once: true });
   while (!signal.aborted) {
     try {
       for await (const updates of store.watch({ key, isVerified: true, signal })) {
         // A watch that is live again does not report what happened before, so `live` counts as a change.
         if (updates.some(({ type }) => type === 'put' || type === 'delete' || type === 'live')) {
+          wasDenied = false;
           timer ??= setTimeout(() => {
             timer = undefined;
             didChange();
@@ -68,8 +75,13 @@ async function followKey(
       if (hasCode(error, 'cluster.replaced', 'connection.closed', 'cancelled')) {
         return;
       }
-      throwUnless(error, 'revision.compacted');
-      await sleep(retryTime, undefined, { signal }).catch(() => undefined);
+      throwUnless(error, 'revision.compacted', 'auth.permissionDenied');
+      const isDenied = hasCode(error, 'auth.permissionDenied');
+      if (isDenied && !wasDenied) {
+        didChange();
+      }
+      wasDenied = isDenied;
+      await sleep(isDenied ? deniedRetryTime : retryTime, undefined, { signal }).catch(() => undefined);
     }
   }
 }

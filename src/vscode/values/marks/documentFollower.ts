@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { hasCode } from '#core/base/errors';
 import { isInRange } from '#core/base/keyRange';
 import type { KeyValue } from '#core/base/keyValue';
 import { readKey } from '#core/keyspace/readKey';
@@ -29,7 +30,12 @@ export function followKeys(services: Services, fileSystem: KeyFileSystem, bases:
   ) => {
     for (const { uri } of openDocuments()) {
       if (targetFromUri(uri).revision === undefined && isMeant(uri)) {
-        checkDocument(uri, afterDeletion).catch(error => log.error(uri.path, error));
+        checkDocument(uri, afterDeletion).catch(error => {
+          log.error(uri.path, error);
+          if (hasCode(error, 'auth.permissionDenied')) {
+            bases.setExternalChange(uri.toString(), { kind: 'denied' });
+          }
+        });
       }
     }
   };
@@ -143,8 +149,9 @@ function changesOf(
   if (!current) {
     return [{ type: vscode.FileChangeType.Deleted, uri }];
   }
-  const wasDeleted = earlierExternalChange?.kind === 'deleted' || earlierExternalChange?.kind === 'leaseEnded';
-  const isCreated = wasDeleted || (externalChange && current.version === 1n);
+  // A denial can have followed a deletion.
+  const mayHaveBeenDeleted = earlierExternalChange !== undefined && earlierExternalChange.kind !== 'changed';
+  const isCreated = mayHaveBeenDeleted || (externalChange && current.version === 1n);
   return presentItems([
     isCreated && { type: vscode.FileChangeType.Created, uri },
     externalChange && { type: vscode.FileChangeType.Changed, uri },

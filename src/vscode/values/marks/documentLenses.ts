@@ -98,6 +98,14 @@ function commandForExternalChange(uri: vscode.Uri, externalChange: ExternalChang
     };
   }
   const { connectionId, key } = targetFromUri(uri);
+  if (externalChange.kind === 'denied') {
+    return {
+      title: l10n.t('$(warning)\u00a0Permission denied · may be outdated · Show Access'),
+      tooltip: l10n.t('You may no longer read this key. The text is the last one that could be read.'),
+      command: commands.showAccess,
+      arguments: [{ connectionId }],
+    };
+  }
   return {
     title:
       externalChange.kind === 'leaseEnded'

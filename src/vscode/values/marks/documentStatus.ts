@@ -120,7 +120,12 @@ function textOf(
 }
 
 function externalChangeText({ kind }: ExternalChange): string {
-  return { changed: l10n.t('Outdated'), deleted: l10n.t('Deleted'), leaseEnded: l10n.t('Deleted; Lease Ended') }[kind];
+  return {
+    changed: l10n.t('Outdated'),
+    deleted: l10n.t('Deleted'),
+    leaseEnded: l10n.t('Deleted; Lease Ended'),
+    denied: l10n.t('Permission Denied'),
+  }[kind];
 }
 
 function outageText({ facts }: EtcdscopeError): string {
