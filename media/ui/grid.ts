@@ -44,7 +44,7 @@ export interface GridOptions<Row, Id extends string> extends RowOptions<Row, Id>
   readonly onFollow?: (isFollowing: boolean) => void;
   /**
    * True if new rows appear at the beginning. A list that is not scrolled then shows them, unless that would move the
-   * active row away under the pointer.
+   * active row away under the pointer. Such a list can also lose its active row at either end, which deselects it.
    */
   readonly isNewestFirst?: boolean;
   /** Called when a column heading is pressed. Without it, headings are not buttons. */
@@ -186,6 +186,9 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
       // Otherwise, rows that were added or removed at the beginning would shift the others.
       this.scroller.scrollTop = scrollTop - (rows.first - before.first) * this.rowHeight;
     }
+    if (this.options.isNewestFirst && this.active && !this.hasRow(this.active.number)) {
+      this.deselect();
+    }
     if (rows.top !== undefined) {
       this.scroller.scrollTop = (rows.top - rows.first) * this.rowHeight;
     }
@@ -222,6 +225,10 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
 
   focus(): void {
     this.scroller.focus();
+  }
+
+  private hasRow(number: number): boolean {
+    return number >= this.known.first && number < this.known.end;
   }
 
   /** Returns true if this is a change. */

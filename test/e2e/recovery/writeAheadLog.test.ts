@@ -129,6 +129,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await screenshot('restore from a log');
     await pressDialogButton(page, `Restore ${returning.length} Keys`);
     await deletion().waitFor({ state: 'detached' });
+    await panel().getByRole('region', { name: 'Details of the write' }).waitFor({ state: 'hidden' });
     const { keyValues } = await store.range(prefixRange(bytesFromText('/registry/')));
     const restored = keyValues.filter(({ key }) => isInNamespace(key, { namespace }, registryPrefixes));
     assert.deepEqual(linesWithoutUids(restored), linesWithoutUids(returning));
