@@ -5,6 +5,7 @@
 
 import { knownFact } from './fact';
 import type { ClusterFacts, HealthFacts, KubernetesFacts, MemberFacts } from './healthFacts';
+import { compactionFacts } from './internal/members/sharedFacts';
 
 function findSame(member: MemberFacts, facts: ClusterFacts | undefined): MemberFacts | undefined {
   // All members have the ID 0n if the user may not read it.
@@ -71,9 +72,10 @@ function describeMember({ id, isStarted, peerUrls, role, status, linearizableRea
 
 /**
  * Returns the facts of a health check with a newer reading of the members. Unless {@link haveMembersChanged}, only the
- * sizes of the databases are replaced: a single reading of a latency or a lag would make findings come and go.
+ * sizes of the databases and the compaction are replaced: a single reading of a latency or a lag would make findings come and go.
  */
-export function withNewerMembers(facts: HealthFacts, newer: ClusterFacts): HealthFacts {
+export function withNewerMembers(checked: HealthFacts, newer: ClusterFacts): HealthFacts {
+  const facts = withLaterCompaction(checked, newer);
   if (!haveMembersChanged(facts, newer)) {
     return { ...facts, members: facts.members.map(member => withSize(member, findSame(member, newer))) };
   }
@@ -88,6 +90,32 @@ export function withNewerMembers(facts: HealthFacts, newer: ClusterFacts): Healt
     members,
     ...(hasStatus && { alarmList: knownFact(members.flatMap(({ alarms }) => alarms)) }),
   };
+}
+
+/** The oldest revision keeps its time, which only a check finds. The history may then be shorter than it seems. */
+function withLaterCompaction(facts: HealthFacts, { members }: ClusterFacts): HealthFacts {
+  const checked = facts.compaction.value;
+  const newer = compactionFacts(members, new Map()).value;
+  if (!checked || !newer || newer.compactRevision <= checked.compactRevision) {
+    return facts;
+  }
+  return { ...facts, compaction: knownFact({ ...checked, ...newer }) };
+}
+
+/** Whether authentication was enabled at a time, in milliseconds since 1970. */
+export interface AuthenticationReading {
+  readonly isEnabled: boolean;
+  readonly at: number;
+}
+
+/** Returns the facts of a health check with a reading of whether authentication is enabled, if that is newer. */
+export function withNewerAuthentication(facts: HealthFacts, { isEnabled, at }: AuthenticationReading): HealthFacts {
+  return at > facts.takenAt ? { ...facts, authentication: knownFact({ isEnabled }) } : facts;
+}
+
+/** Returns true if a member has asked for a user name, which it does only if authentication is enabled. */
+export function asksForUser({ memberList, members }: ClusterFacts): boolean {
+  return [memberList, ...members.map(({ status }) => status)].some(({ problem }) => problem?.code === 'auth.required');
 }
 
 function withSize(member: MemberFacts, newer: MemberFacts | undefined): MemberFacts {

@@ -82,7 +82,7 @@ export class ClusterStatus extends DisposableOwner {
     const isPaused =
       isCluster(connection) &&
       connection.state.kind === 'connected' &&
-      !isFollowed(connection, this.services.selection);
+      !isFollowed(connection, this.services.selection, this.facts);
     return { ...summary, connection, name, isPaused };
   }
 

@@ -17,9 +17,11 @@ import {
 } from '#capabilities/health/shared/savedResults';
 import { DisposableOwner } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
+import { hasCode } from '#core/base/errors';
 import { judgeClusterCondition } from '#core/health/clusterCondition';
 import type { ClusterFacts } from '#core/health/healthFacts';
 import type { HealthReport } from '#core/health/healthReport';
+import { type AuthenticationReading, asksForUser, withNewerAuthentication } from '#core/health/newerFacts';
 import { type ConnectionConfiguration, isCluster, placeOf } from '#report/connectionConfiguration';
 import { errorSummary, failureSentence } from '#report/errors/errorSentences';
 import { type Connection, type Connections, isKine } from '../connections/connection';
@@ -33,6 +35,7 @@ interface Entry {
   /** The address and the generation of the connection. With different ones, the readings are of a different cluster. */
   readonly identity: string;
   readonly members: MemberReadings;
+  authentication?: AuthenticationReading;
   secrets?: SecretsReading;
   /** The last audit or health check that knows of every Secret whether it is in plaintext. */
   checkedSecrets?: SecretsReading;
@@ -60,7 +63,10 @@ export class FactStore extends DisposableOwner {
     super();
     const announce = ({ configuration }: Connection) => this.changes.fire(configuration.id);
     this.disposables.addAll(
-      connections.onDidChangeState(announce),
+      connections.onDidChangeState(connection => {
+        this.noteSignIn(connection);
+        announce(connection);
+      }),
       connections.onDidChangeCondition(announce),
       connections.onDidChangeList(() => {
         for (const id of [...this.entries.keys()].filter(each => !connections.find(each))) {
@@ -69,7 +75,7 @@ export class FactStore extends DisposableOwner {
         connections.all.map(announce);
       }),
       connections.onDidReadMembers(({ connectionId, facts }) => {
-        this.members(connectionId).add(facts);
+        this.takeMembers(connectionId, facts);
         this.changes.fire(connectionId);
       }),
     );
@@ -79,7 +85,8 @@ export class FactStore extends DisposableOwner {
   knowledge(connection: Connection): ClusterKnowledge {
     const { configuration, state, condition } = connection;
     const { connections } = this;
-    const { members, secrets, health } = this.entry(configuration.id);
+    const { members, secrets } = this.entry(configuration.id);
+    const health = this.checkWithAuthentication(configuration.id);
     const readings = {
       health,
       live: members.latest,
@@ -111,7 +118,7 @@ export class FactStore extends DisposableOwner {
 
   /** Takes a reading that has asked all members. Returns the latest one. */
   addMembers(connectionId: string, reading: ClusterFacts, options?: ReadingOptions): ClusterFacts {
-    const facts = this.members(connectionId).add(reading, options);
+    const facts = this.takeMembers(connectionId, reading, options);
     const condition = judgeClusterCondition(facts);
     if (!condition.outage) {
       this.connections.updateCondition(connectionId, condition, facts.takenAt);
@@ -121,6 +128,12 @@ export class FactStore extends DisposableOwner {
     }
     this.changes.fire(connectionId);
     return facts;
+  }
+
+  /** Takes whether authentication is enabled at this moment. */
+  addAuthentication(connectionId: string, isEnabled: boolean): void {
+    this.entry(connectionId).authentication = { isEnabled, at: Date.now() };
+    this.changes.fire(connectionId);
   }
 
   secrets(connectionId: string): SecretsReading | undefined {
@@ -213,6 +226,30 @@ export class FactStore extends DisposableOwner {
     // If it cannot be written, the next window says that this was not checked.
     this.memory.update(memoryKey, stored).then(undefined, () => undefined);
     this.changes.fire(configuration.id);
+  }
+
+  private takeMembers(connectionId: string, reading: ClusterFacts, options?: ReadingOptions): ClusterFacts {
+    const entry = this.entry(connectionId);
+    if (asksForUser(reading)) {
+      entry.authentication = { isEnabled: true, at: reading.takenAt };
+    }
+    return entry.members.add(reading, options);
+  }
+
+  /** An attempt to connect can show whether authentication is enabled. */
+  private noteSignIn({ configuration: { id }, state, source }: Connection): void {
+    if (source?.store?.memberAccess.hasCredentials) {
+      this.addAuthentication(id, !source.store.isAuthenticationDisabled);
+    } else if (state.kind === 'failed' && hasCode(state.error, 'auth.required')) {
+      this.addAuthentication(id, true);
+    }
+  }
+
+  private checkWithAuthentication(connectionId: string): HealthOutcome | undefined {
+    const { health, authentication } = this.entry(connectionId);
+    return health?.kind === 'examined' && authentication
+      ? { ...health, facts: withNewerAuthentication(health.facts, authentication) }
+      : health;
   }
 
   private entry(connectionId: string): Entry {

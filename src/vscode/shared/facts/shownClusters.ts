@@ -2,6 +2,8 @@ import { SecretsWatch } from '#capabilities/encryption/shared/secretsWatch';
 import type { Source } from '#capabilities/source';
 import { type Disposable, DisposableOwner } from '#core/base/disposable';
 import { hasCode, isOutage } from '#core/base/errors';
+import { collectMembers } from '#core/health/collectMembers';
+import { quotaConcern } from '#core/health/spaceConcern';
 import { settings } from '#manifest/ids';
 import { isCluster } from '#report/connectionConfiguration';
 import type { Connection, Connections } from '../connections/connection';
@@ -11,6 +13,7 @@ import type { Log } from '../log';
 import { openTabs } from '../panels/openTabs';
 import type { Selection } from '../selection';
 import { onDidChangeSettings, showsRowDetails } from '../settings';
+import { maintenanceEnds } from '../writes/maintenanceEnds';
 import type { FactStore } from './factStore';
 
 /** Milliseconds before a cluster is searched for Kubernetes again, if that has failed or if it has none. */
@@ -24,8 +27,8 @@ export interface WindowParts {
 }
 
 /**
- * Keeps the members and the Secrets of a cluster current while the etcd view or the tab of the cluster is visible. It never
- * connects, and never runs a health check or an audit.
+ * Keeps the members and the Secrets of a cluster current while the etcd view or the tab of the cluster is visible, and reads
+ * the members once after maintenance. It never connects, and never runs a health check or an audit.
  */
 export class ShownClusters extends DisposableOwner {
   private readonly followed: FollowedConnections;
@@ -45,6 +48,8 @@ export class ShownClusters extends DisposableOwner {
       connections.onDidChangeState(update),
       connections.onDidChangeCondition(update),
       onDidChangeSettings([settings.rowDetails], update),
+      maintenanceEnds.event(id => void this.readMembers(id)),
+      facts.onDidChange(() => this.followMembers()),
       facts.onDidChange(id => this.secrets.get(id)?.noteChecks()),
     );
     update();
@@ -53,8 +58,7 @@ export class ShownClusters extends DisposableOwner {
   private update(): void {
     const { connections } = this.services;
     const clusters = connections.all.filter(isCluster);
-    const followed = clusters.filter(connection => isFollowed(connection, this.services.selection));
-    this.followed.set(new Set(followed.map(({ configuration }) => configuration.id)));
+    this.followMembers();
 
     for (const [id, secrets] of this.secrets) {
       if (connections.find(id)?.source?.store !== secrets.source.store) {
@@ -64,6 +68,26 @@ export class ShownClusters extends DisposableOwner {
     }
     for (const connection of clusters) {
       this.followSecrets(connection);
+    }
+  }
+
+  private followMembers(): void {
+    const { connections, selection } = this.services;
+    const followed = connections.all.filter(each => isCluster(each) && isFollowed(each, selection, this.facts));
+    this.followed.set(new Set(followed.map(({ configuration }) => configuration.id)));
+  }
+
+  /** Unlike a poll, it also reads the metrics, which have the compaction. Never rejects. */
+  private async readMembers(id: string): Promise<void> {
+    const { connections, log } = this.services;
+    const store = connections.find(id)?.source?.store;
+    try {
+      const reading = store && (await collectMembers(store, { isLinearizableEnough: true }));
+      if (reading && connections.find(id)?.source?.store === store) {
+        this.facts.addMembers(id, reading);
+      }
+    } catch (error) {
+      log.error(`Reading the members of ${id}`, error);
     }
   }
 
@@ -86,13 +110,15 @@ function isShown({ configuration: { id } }: Connection, { isViewVisible }: Selec
 }
 
 /** Returns true if the members of a cluster are polled. */
-export function isFollowed(connection: Connection, selection: Selection): boolean {
-  const { condition } = connection;
+export function isFollowed(connection: Connection, selection: Selection, facts: FactStore): boolean {
+  const { condition, configuration, state } = connection;
+  const { latest } = facts.members(configuration.id);
+  const lacksSpace = state.kind === 'connected' && latest !== undefined && quotaConcern(latest) !== undefined;
   // The status bar shows a problem also while nothing else does, and must notice its end.
   const hasProblem = Boolean(
     condition?.outage ?? condition?.alarm ?? condition?.cutOff ?? condition?.unreachable.length,
   );
-  return hasProblem || isShown(connection, selection);
+  return hasProblem || lacksSpace || isShown(connection, selection);
 }
 
 /** The watch of the Secrets on one open connection. */

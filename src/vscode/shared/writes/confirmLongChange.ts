@@ -9,6 +9,7 @@ import type { Button } from '#report/buttons';
 import { connectedCluster } from '../connections/connectedSource';
 import type { Services } from '../services';
 import { askToApply, type ConfirmedChange } from './confirmChange';
+import { maintenanceEnds } from './maintenanceEnds';
 
 export interface PlannedChange<Progress, Own extends Button> {
   readonly change: LongChange<Progress, Own>;
@@ -44,7 +45,11 @@ export async function confirmLongChange<Progress>(
     }
   };
   return async control => {
-    const outcome = await start({ ...control, onStepEnd });
+    const outcome = await start({ ...control, onStepEnd }).finally(() => {
+      if (connectionId !== undefined) {
+        maintenanceEnds.fire(connectionId);
+      }
+    });
     services.log.info(`${title}: ${outcome.sentence}`);
     if (outcome.error) {
       services.log.error(title, outcome.error);
