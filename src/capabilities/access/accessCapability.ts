@@ -33,9 +33,10 @@ export interface AccessReport {
   readonly access: Access;
   readonly canChange: boolean;
   /**
-   * True after a change that invalidates the password of this connection, so that the report could not be read again.
+   * Why the report could not be read again after a change: `signIn` if the connection needs a new password, and the
+   * report includes the change; `failure` if it does not.
    */
-  readonly isOutdated?: boolean;
+  readonly unread?: 'signIn' | 'failure';
   /** The key that was asked about. */
   readonly key: Uint8Array | undefined;
   /** The first few permissions that probably cover different keys than intended. */
@@ -124,7 +125,7 @@ export const accessCapability: Capability<'cluster', Input, AccessReport, Access
   ],
 };
 
-function accessView({ name, access, canChange, isOutdated, key, surprises }: AccessReport): ReportView<AccessButton> {
+function accessView({ name, access, canChange, unread, key, surprises }: AccessReport): ReportView<AccessButton> {
   const { users, roles, self, isEnabled, isComplete } = access;
   const grants = grantsOf(access);
   const surprising = grants.filter(isSurprising).length;
@@ -168,11 +169,7 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
   return {
     title: l10n.t('Access'),
     facts: presentItems([name, isEnabled && self !== undefined && l10n.t('signed in as {0}', shortened(self))]),
-    ...(isOutdated && {
-      notice: [
-        l10n.t('This is the state before your change. To see the new one, sign in with the new password and refresh.'),
-      ],
-    }),
+    ...(unread && { notice: [explainUnread(unread)] }),
     verdict: decideVerdict(access, surprising),
     verdictActions: offeredActions([canChange && !isEnabled, 'enable', l10n.t('Enable Authentication…')]),
     sections: presentItems([
@@ -205,6 +202,19 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
       { id: againAction, label: l10n.t('Refresh'), isRefresh: true },
     ],
   };
+}
+
+function explainUnread(reason: NonNullable<AccessReport['unread']>): string {
+  return reason === 'signIn'
+    ? l10n.t('The connection was closed. To make more changes, sign in with the new password, and refresh this page.')
+    : l10n.t('This is the state before your change, because the new state could not be read. Refresh to try again.');
+}
+
+/** Returns the users and roles as Enable Authentication leaves them. Nobody is signed in then. */
+export function withAuthentication(access: Access): Access {
+  const users = new Map([...access.users, [root, [root]]]);
+  const roles = new Map([[root, []], ...access.roles]);
+  return { ...access, isEnabled: true, self: undefined, users, roles };
 }
 
 function decideVerdict({ isEnabled, isComplete }: Access, surprising: number): NotGoodVerdict {

@@ -1,5 +1,5 @@
 /** The capabilities of this subject, and what `src/vscode/access` uses of their parts. */
-export { type AccessButton, type AccessReport, accessCapability } from './accessCapability';
+export { type AccessButton, type AccessReport, accessCapability, withAuthentication } from './accessCapability';
 export {
   addUserCapability,
   deleteRoleCapability,

@@ -13,6 +13,7 @@ import {
   revokeCapability,
   revokeRoleCapability,
   root,
+  withAuthentication,
 } from '#capabilities/access/index';
 import type { Capability } from '#capabilities/capability';
 import type { ClusterChange } from '#capabilities/clusterChange';
@@ -29,10 +30,15 @@ import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange
 
 /** Shows users, roles and permissions, with the buttons that change them. */
 export function accessPage(services: Services) {
+  const complete = (report: AccessReport, connectionId: string) => {
+    void services.facts().then(facts => facts.addAuthentication(connectionId, report.access.isEnabled));
+    return report;
+  };
   return capabilityPage(services, accessCapability, {
     icon: 'key',
     exported: { title: l10n.t('Export the Users and Roles'), suffix: 'access' },
     ask: () => ({}),
+    complete,
     act: async (button, { connectionId, result, rerun, show }) => {
       if (button.id === 'key') {
         await rerun({
@@ -49,9 +55,17 @@ export function accessPage(services: Services) {
       if (outcome?.level === 'good' && (isEnabled || isOwn)) {
         // The credentials of the connection are no longer valid, so the report cannot be read again.
         await services.connections.disconnect(connectionId);
-        show({ ...result, canChange: false, isOutdated: true });
-      } else {
+        const access = isEnabled ? withAuthentication(result.access) : result.access;
+        show(complete({ ...result, access, canChange: false, unread: 'signIn' }, connectionId));
+        return;
+      }
+      try {
         await rerun();
+      } catch (error) {
+        if (outcome) {
+          show({ ...result, canChange: false, unread: 'failure' });
+        }
+        throw error;
       }
     },
   });

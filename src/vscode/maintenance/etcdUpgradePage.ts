@@ -23,6 +23,7 @@ const maxFile = 1024 * 1024;
 export function etcdUpgradePage(services: Services) {
   return capabilityPage(services, etcdUpgradeCapability, {
     icon: 'versions',
+    outdatedBy: ['members'],
     exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'etcd-upgrade' },
     savedAs: 'etcdUpgrade',
     progressTitle: name => l10n.t("Checking the members of '{0}'", name),

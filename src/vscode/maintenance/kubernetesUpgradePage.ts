@@ -12,6 +12,7 @@ import { pickObject } from './pickObject';
 export function kubernetesUpgradePage(services: Services) {
   return capabilityPage(services, kubernetesUpgradeCapability, {
     icon: 'versions',
+    outdatedBy: ['keys'],
     exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'kubernetes-upgrade' },
     savedAs: 'kubernetesUpgrade',
     progressTitle: name => l10n.t("Reading the API versions of all objects in '{0}'", name),

@@ -10,6 +10,7 @@ import { pickObject } from './pickObject';
 export function leftoversPage(services: Services) {
   return capabilityPage(services, leftoversCapability, {
     icon: 'trash',
+    outdatedBy: ['keys'],
     progressTitle: name => l10n.t("Reading all objects of '{0}'", name),
     exported: { title: l10n.t('Export the Leftovers'), suffix: 'leftovers' },
     savedAs: 'leftovers',

@@ -30,6 +30,7 @@ export function spacePage(services: Services) {
   const last = new LRUCache<string, EarlierAnalysis>({ max: maxKept });
   return capabilityPage(services, spaceCapability, {
     icon: 'pie-chart',
+    outdatedBy: ['keys', 'members'],
     progressTitle,
     exported: { title: l10n.t('Export the Analysis'), suffix: 'space' },
     ask: ({ configuration }) => ({ delimiter: delimiterOf(configuration) }),

@@ -140,9 +140,12 @@ async function chooseFirstInput({ connections }: Services, id: string, target: u
   return source.store ? { since: '30m' } : {};
 }
 
-function timelinePage(services: Services): Pick<TimelineKind, 'icon' | 'exported' | 'view' | 'act'> {
+function timelinePage(services: Services): Omit<TimelineKind, 'title' | 'run'> {
   return {
     icon: 'eye',
+    outdatedBy: ['keys'],
+    renew: async ({ connectionId, content }) =>
+      'answer' in content ? readAgain(services, connectionId, content, content.input) : undefined,
     exported: {
       title: l10n.t('Export Changes'),
       suffix: 'changes',
@@ -161,7 +164,7 @@ function timelinePage(services: Services): Pick<TimelineKind, 'icon' | 'exported
     act: async (button, { connectionId, content }, change) => {
       const next = 'answer' in content ? await act(services, button, connectionId, content) : undefined;
       if (next) {
-        change(next);
+        change(next, next.readAt);
       }
     },
   };
@@ -175,17 +178,7 @@ async function act(
   content: ShownTimeline,
 ): Promise<ShownTimeline | undefined> {
   const { input, sourceId } = content;
-  const timeline = content.answer.result;
-  const again = async (changed: TimelineInput | undefined) => {
-    const next = changed && (await read(services, connectionId, { ...content, input: changed }));
-    const since = next?.answer.result.since ?? 0n;
-    const isLoss =
-      since > timeline.since && timeline.lines.some(line => !line.cause.isRecorded && line.revision <= since);
-    const question = l10n.t(
-      'The history now begins later, as after a compaction. Replace this page, and lose its earlier lines?',
-    );
-    return !isLoss || (await showWarningMessage(question, { modal: true }, l10n.t('Replace Page'))) ? next : undefined;
-  };
+  const again = (changed: TimelineInput | undefined) => changed && readAgain(services, connectionId, content, changed);
   switch (button.id) {
     case 'showWrites':
       return { ...content, opened: button[about] };
@@ -235,6 +228,24 @@ async function act(
       return undefined;
     }
   }
+}
+
+/** Returns undefined if the user prefers to keep the lines that a compaction has removed since. */
+async function readAgain(
+  services: Services,
+  connectionId: string,
+  content: ShownTimeline,
+  input: TimelineInput,
+): Promise<ShownTimeline | undefined> {
+  const timeline = content.answer.result;
+  const next = await read(services, connectionId, { ...content, input });
+  const { since } = next.answer.result;
+  const isLoss =
+    since > timeline.since && timeline.lines.some(line => !line.cause.isRecorded && line.revision <= since);
+  const question = l10n.t(
+    'The history now begins later, as after a compaction. Replace this page, and lose its earlier lines?',
+  );
+  return !isLoss || (await showWarningMessage(question, { modal: true }, l10n.t('Replace Page'))) ? next : undefined;
 }
 
 async function read(

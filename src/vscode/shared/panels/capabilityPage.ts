@@ -12,7 +12,7 @@ import type { Services } from '../services';
 import type { ReportKind } from './reportTabs';
 
 /** What a page adds to its capability. */
-interface CapabilityPage<Input, Result, Own extends Button> extends Pick<ReportKind<unknown>, 'icon'> {
+interface CapabilityPage<Input, Result, Own extends Button> extends Pick<ReportKind<unknown>, 'icon' | 'outdatedBy'> {
   /** Returns the title of the progress for the name of a connection. */
   readonly progressTitle?: (name: string) => string;
   /** Asks for the input. Returns undefined if the user closes a question. */
@@ -67,6 +67,8 @@ export function capabilityPage<Input, Result, Own extends Button>(
   return {
     title,
     icon: page.icon,
+    outdatedBy: page.outdatedBy,
+    renew: async ({ connectionId, content }) => run(await open(connectionId), content.input),
     view: ({ content, takenAt }) => ({ ...content.report, takenAt }),
     exported: { ...page.exported, formats: answer => answer.formats },
     run: async target => {
@@ -85,7 +87,8 @@ export function capabilityPage<Input, Result, Own extends Button>(
         connectionId,
         input: answer.input,
         result: answer.result,
-        rerun: async changes => change(await run(await open(connectionId), { ...answer.input, ...changes })),
+        rerun: async changes =>
+          change(await run(await open(connectionId), { ...answer.input, ...changes }), Date.now()),
         show: result => change(answer.with(result)),
       }),
   };

@@ -27,6 +27,7 @@ import { unconfirmed } from '#report/verdict';
 import { showError } from '../commandRegistry';
 import { saveReport } from '../dialogs/saveReport';
 import type { Services } from '../services';
+import { maintenanceEnds } from '../writes/maintenanceEnds';
 import { OfferedButtons } from './offeredButtons';
 import { isPageName, type PanelName, pageTitle } from './pageList';
 import { Panel, type PanelOptions } from './panel';
@@ -40,6 +41,12 @@ export interface ReportTab<T> {
   readonly takenAt: number;
   readonly content: T;
 }
+
+/** What this window can change in a cluster: its keys, or its members and their databases. */
+export type ChangedPart = 'keys' | 'members';
+
+/** Replaces what a tab shows. @param takenAt For content that was read anew: when, in milliseconds since 1970. */
+export type ChangeContent<T> = (content: T, takenAt?: number) => void;
 
 /** What distinguishes one kind of report from the others. `Own` is the union of the buttons that only it has. */
 export interface ReportKind<T, Own extends Button = never> {
@@ -74,7 +81,14 @@ export interface ReportKind<T, Own extends Button = never> {
    * Runs the buttons that only this report has, and `again` and `export` if there is no `run` or `exported`. `change`
    * replaces what the tab shows; `row` is the id of a row of its list. The pages that it opens appear in the same tab.
    */
-  readonly act?: (button: Own, tab: ReportTab<T>, change: (content: T) => void, row: number | undefined) => unknown;
+  readonly act?: (button: Own, tab: ReportTab<T>, change: ChangeContent<T>, row: number | undefined) => unknown;
+  /** For a report that does not follow its cluster: the changes after which it says that it is outdated. */
+  readonly outdatedBy?: readonly ChangedPart[] | undefined;
+  /**
+   * Reads the content again, without the questions of the command, after one of its own buttons has made such a change.
+   * Returns undefined to keep it.
+   */
+  readonly renew?: (tab: ReportTab<T>) => Promise<T | undefined>;
   /** Returns rows of the report's list. */
   readonly rows?: (query: ListQuery, content: T) => ListPage | undefined;
   /** Returns what `restore` needs besides the connection. Never a value or a result. */
@@ -108,6 +122,8 @@ interface OpenTab<T, Own extends Button> {
   tab: ReportTab<T | typeof lost>;
   /** Why the result could not be replaced with a new one. */
   failure?: string | undefined;
+  /** When the cluster was last changed in a way that concerns the report, in milliseconds since 1970. */
+  changedAt?: number;
   /** What the page shows. It is left alone if nothing has changed, so that selected text stays selected. */
   shown?: ShownView<Own>;
 }
@@ -141,6 +157,12 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
     if (kind.closesWithConnection) {
       const closeRemoved = () => [...this.open.keys()].filter(id => !connections.find(id)).map(id => this.close(id));
       this.disposables.add(connections.onDidChangeList(closeRemoved));
+    }
+    if (kind.outdatedBy?.includes('keys')) {
+      this.disposables.add(services.keyChanges.event(({ connectionId }) => this.noteChange(connectionId)));
+    }
+    if (kind.outdatedBy?.includes('members')) {
+      this.disposables.add(maintenanceEnds.event(connectionId => this.noteChange(connectionId)));
     }
   }
 
@@ -275,8 +297,24 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
   }
 
   private change(entry: OpenTab<T, Own>, tab: ReportTab<T>): void {
+    if (tab.takenAt > entry.tab.takenAt) {
+      entry.failure = undefined;
+    }
     entry.tab = tab;
     this.update(tab.connectionId);
+  }
+
+  private noteChange(connectionId: string): void {
+    const entry = this.open.get(connectionId);
+    if (!entry) {
+      return;
+    }
+    // A change of many keys has an event for each of them.
+    const wasOutdated = isOutdated(entry);
+    entry.changedAt = Date.now();
+    if (!wasOutdated) {
+      this.update(connectionId);
+    }
   }
 
   private send(entry: OpenTab<T, Own>, when: 'always' | 'ifChanged'): void {
@@ -295,13 +333,14 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
     }
   }
 
-  private viewOf({ tab, failure: reason }: OpenTab<T, Own>): ReportView<Own> {
+  private viewOf(entry: OpenTab<T, Own>): ReportView<Own> {
+    const { tab, failure: reason } = entry;
     if (!hasContent(tab)) {
       return this.kind.lostView?.(tab.name) ?? lostView(this.kind.title ?? this.titleOfTab(tab.name), tab.name);
     }
     const view = this.kind.view(tab);
     if (reason === undefined) {
-      return view;
+      return isOutdated(entry) ? outdatedView(view) : view;
     }
     const time = dateTimeText(tab.takenAt, textLanguage);
     return {
@@ -333,9 +372,9 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
 
   private async press(button: ReportButton<Own>, entry: OpenTab<T, Own>, row: number | undefined): Promise<void> {
     const { tab, panel } = entry;
-    const { run, exported, act, view } = this.kind;
+    const { run, exported, act, view, renew } = this.kind;
     if (button.id === againAction && run) {
-      await this.repeat(entry);
+      await this.repeat(entry, () => this.run({ connectionId: tab.connectionId }));
       return;
     }
     if (!hasContent(tab)) {
@@ -346,18 +385,27 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
       await saveReport(question, () => forFile(view(tab)), exported.formats?.(tab.content));
       return;
     }
+    const change: ChangeContent<T> = (content, takenAt = tab.takenAt) =>
+      this.change(entry, { ...tab, content, takenAt });
+    const { changedAt } = entry;
     const work = () =>
       isTaskButton(button)
         ? runTask(this.services.connections, button, tab.connectionId)
-        : act?.(button as Own, tab, content => this.change(entry, { ...tab, content }), row);
+        : act?.(button as Own, tab, change, row);
     await panel.tab.hosting(work);
+    if (renew && entry.changedAt !== changedAt && isOutdated(entry) && this.isOpen(tab.connectionId)) {
+      const content = await this.repeat(entry, () => renew(tab));
+      if (content !== undefined) {
+        change(content, Date.now());
+      }
+    }
   }
 
-  /** Runs the command again. If that fails, the tab must not look current. */
-  private async repeat(entry: OpenTab<T, Own>): Promise<void> {
+  /** Reads a result again. If that fails, the tab must not look current. */
+  private async repeat<Result>(entry: OpenTab<T, Own>, read: () => Promise<Result>): Promise<Result> {
     const { connectionId } = entry.tab;
     try {
-      await this.run({ connectionId });
+      return await read();
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
         entry.failure = errorSentence(error, this.services.connections);
@@ -370,6 +418,17 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
 
 function hasContent<T>(tab: ReportTab<T | typeof lost>): tab is ReportTab<T> {
   return tab.content !== lost;
+}
+
+function isOutdated({ changedAt = 0, tab }: Pick<OpenTab<unknown, never>, 'changedAt' | 'tab'>): boolean {
+  return changedAt > tab.takenAt;
+}
+
+function outdatedView<Own extends Button>(view: ReportView<Own>): ReportView<Own> {
+  const sentence = l10n.t('The cluster was changed after this result. Refresh it to see the new state.');
+  // The report's own notice can say that it is incomplete.
+  const notice = view.notice ? [sentence, ' ', ...view.notice] : [sentence];
+  return { ...view, verdict: unconfirmed(view.verdict), notice };
 }
 
 /** Omits the sections that consist of buttons. */
