@@ -7,16 +7,13 @@ import { chooseFromContextMenu, expandRow, openViewContainer, treeRow, treeTexts
 
 describe('a permission that is revoked while its keys are shown', () => {
   let etcd: RunningEtcd;
-  const grant = (prefix: string) => etcd.etcdctl(['role', 'grant-permission', 'team', 'read', prefix, '--prefix']);
+  const grant = (prefix: string) => etcd.etcdctl(['role', 'grant-permission', 'dev', 'read', prefix, '--prefix']);
 
   before(async function () {
     this.timeout(60_000);
-    etcd = await startEtcd({ auth: { rootPassword: 'root-password' } });
-    await etcd.etcdctl(['role', 'add', 'team']);
-    await etcd.etcdctl(['user', 'add', 'dev:password']);
-    await etcd.etcdctl(['user', 'grant-role', 'dev', 'team']);
-    await grant('/app/');
-    await grant('/jobs/');
+    const permissions = ['/app/', '/jobs/'].map(prefix => ({ prefix, type: 'read' }) as const);
+    const users = [{ name: 'dev', password: 'password', permissions }];
+    etcd = await startEtcd({ auth: { rootPassword: 'root-password', users } });
     for (const key of ['/app/mode', '/app/port', '/jobs/1']) {
       await etcd.etcdctl(['put', key, 'old']);
     }
@@ -38,7 +35,7 @@ describe('a permission that is revoked while its keys are shown', () => {
     await chooseFromContextMenu(treeRow(page, 'mode'), 'Add to Favorites');
     await treeRow(page, 'app/mode').getByText('old').waitFor();
 
-    await etcd.etcdctl(['role', 'revoke-permission', 'team', '/app/', '--prefix']);
+    await etcd.etcdctl(['role', 'revoke-permission', 'dev', '/app/', '--prefix']);
     await etcd.etcdctl(['put', '/app/mode', 'new']);
     await treeRow(page, 'app/mode').getByText('permission denied').waitFor();
     await treeRow(page, '/app').waitFor({ state: 'detached' });

@@ -21,7 +21,7 @@ describe('favorites and documents of a user who loses a permission @slow', funct
     { kind: 'prefix', connectionId, prefix: bytesFromText('/app/db/') },
   ];
 
-  const grant = (prefix: string) => etcd.etcdctl(['role', 'grant-permission', 'team', 'read', prefix, '--prefix']);
+  const grant = (prefix: string) => etcd.etcdctl(['role', 'grant-permission', 'dev', 'read', prefix, '--prefix']);
   const untilRow = (label: string, description: string) =>
     eventually(`the row ${label}`, async () =>
       assert.equal(await describeRow(views.keyspace, 'Revoked', label), description),
@@ -29,12 +29,9 @@ describe('favorites and documents of a user who loses a permission @slow', funct
 
   before(async function () {
     skipIfPackaged(this);
-    etcd = await startEtcd({ auth: { rootPassword: 'root-password' } });
-    await etcd.etcdctl(['role', 'add', 'team']);
-    await etcd.etcdctl(['user', 'add', 'dev:password']);
-    await etcd.etcdctl(['user', 'grant-role', 'dev', 'team']);
-    await grant('/app/');
-    await grant('/jobs/');
+    const permissions = ['/app/', '/jobs/'].map(prefix => ({ prefix, type: 'read' }) as const);
+    const users = [{ name: 'dev', password: 'password', permissions }];
+    etcd = await startEtcd({ auth: { rootPassword: 'root-password', users } });
     await etcd.etcdctl(['put', '/app/a', 'old']);
     await etcd.etcdctl(['put', '/app/db/host', 'db']);
     scriptDialogs({ input: 'password' });
@@ -59,7 +56,7 @@ describe('favorites and documents of a user who loses a permission @slow', funct
   });
 
   describe('after the permission is revoked', () => {
-    before(() => etcd.etcdctl(['role', 'revoke-permission', 'team', '/app/', '--prefix']));
+    before(() => etcd.etcdctl(['role', 'revoke-permission', 'dev', '/app/', '--prefix']));
 
     it('a favorite key is not called deleted', () => untilRow('app/a', 'permission denied'));
 

@@ -24,18 +24,16 @@ describe('the views of a user whose permissions change @slow', function () {
   let source: Source;
   let disposables: DisposableStore;
 
-  const grant = (prefix: string) => etcd.etcdctl(['role', 'grant-permission', 'team', 'read', prefix, '--prefix']);
-  const revoke = (prefix: string) => etcd.etcdctl(['role', 'revoke-permission', 'team', prefix, '--prefix']);
+  const grant = (prefix: string) => etcd.etcdctl(['role', 'grant-permission', 'dev', 'read', prefix, '--prefix']);
+  const revoke = (prefix: string) => etcd.etcdctl(['role', 'revoke-permission', 'dev', prefix, '--prefix']);
   const putObject = (key: string, kind: string) =>
     etcd.etcdctl(['put', `/registry/${key}`, JSON.stringify({ apiVersion: 'v1', kind, metadata: {} })]);
 
   beforeEach(async () => {
     disposables = new DisposableStore();
-    etcd = await startEtcd({ auth: { rootPassword: 'root-password' } });
-    await etcd.etcdctl(['role', 'add', 'team']);
-    await etcd.etcdctl(['user', 'add', 'dev:password']);
-    await etcd.etcdctl(['user', 'grant-role', 'dev', 'team']);
-    await grant('/jobs/');
+    const permissions = ['/jobs/'].map(prefix => ({ prefix, type: 'read' }) as const);
+    const users = [{ name: 'dev', password: 'password', permissions }];
+    etcd = await startEtcd({ auth: { rootPassword: 'root-password', users } });
     for (const key of keys) {
       await etcd.etcdctl(['put', key, 'old']);
     }
