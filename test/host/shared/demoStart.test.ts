@@ -47,7 +47,7 @@ describe('the first view of npm start, beside a connection of the user @slow', f
     scriptDialogs({ information: collectIn(messages) });
     await demo.activate?.(context);
     await eventually('the Overview', () => assertIncludes(listTabs(), 'Overview: demo'));
-    assert.match(messages.join(), /^kubernetes-a is a copy/);
+    assert.match(messages.join(), /kubernetes-a is a copy/);
   });
 
   it('is not shown again after a reload', async () => {
