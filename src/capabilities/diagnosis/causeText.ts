@@ -20,7 +20,7 @@ export interface CauseText extends Remedy {
 export interface Words
   extends Pick<
       Finding<string>,
-      'members' | 'subject' | 'subjects' | 'message' | 'reason' | 'periods' | 'evidence' | 'defect'
+      'members' | 'subject' | 'subjects' | 'message' | 'reason' | 'periods' | 'evidence' | 'defect' | 'problem'
     >,
     Pick<Diagnosis, 'cluster' | 'causes'> {
   /** The names of its members. */

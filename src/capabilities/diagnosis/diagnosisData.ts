@@ -2,6 +2,7 @@ import type { Diagnosis } from '#core/diagnosis/diagnose';
 import type { Finding } from '#core/diagnosis/finding';
 import { knownMemberId } from '#core/diagnosis/knownMember';
 import { wordsOf } from './causeText';
+import { listJudgements } from './checkedSettings';
 import { describeCause } from './describeCause';
 import { decideVerdict } from './diagnosisVerdict';
 import { directoriesOf } from './directorySection';
@@ -15,10 +16,16 @@ export function diagnosisData(diagnosis: Diagnosis): object {
   const { cluster, causes, symptoms, remarks, unread } = diagnosis;
   const repair = findRepairOffers(diagnosis);
   const request = chooseRequest(diagnosis);
-  const dataOf = ({ id, members, certainty, evidence }: Finding<string>) => ({
+  const dataOf = ({ id, members, certainty, evidence, problem }: Finding<string>) => ({
     id,
     members: members.map(({ name }) => name),
     certainty,
+    setting: problem && {
+      problem: problem.id,
+      name: problem.name,
+      effect: problem.effect,
+      releases: problem.minors.map(minor => `3.${minor}`),
+    },
     evidence: evidence.map(({ file, line, text }) => ({ file, line, text })),
   });
   return {
@@ -58,6 +65,7 @@ export function diagnosisData(diagnosis: Diagnosis): object {
       lastIndex: log?.lastIndex,
       lastTerm: log?.lastTerm,
     })),
+    checkedSettings: listJudgements(cluster).map(({ files, version, gaps }) => ({ files, version, notChecked: gaps })),
     notUsed: unread.map(({ name, reason }) => ({ file: name, reason })),
   };
 }

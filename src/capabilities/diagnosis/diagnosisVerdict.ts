@@ -2,15 +2,18 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
+import { hasCode } from '#core/base/errors';
 import type { Diagnosis } from '#core/diagnosis/diagnose';
 import { currentRun, type DiagnosedCluster } from '#core/diagnosis/diagnosedCluster';
 import { second } from '#core/diagnosis/evidence';
 import type { Finding, RemarkId, SymptomId } from '#core/diagnosis/finding';
+import { maxMembers } from '#core/diagnosis/knownMember';
 import { areHashesCompared } from '#core/diagnosis/membership';
 import { countObservations } from '#core/health/histogram';
 import { millisecondsText, numberText } from '#report/messageText';
 import { goodIfSeen, type Verdict } from '#report/verdict';
 import { wordsOf } from './causeText';
+import { describeGaps, hasOnlySettings, listJudgements } from './checkedSettings';
 import { describeCause } from './describeCause';
 import { remarkTexts, symptomTexts } from './otherTexts';
 import { namesOfMembers } from './remedies';
@@ -166,6 +169,16 @@ function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
       detail: unreadLines(diagnosis)[0] ?? '',
     };
   }
+  if (isCut(diagnosis)) {
+    return {
+      level: 'warning',
+      sentence: l10n.t('Only a part of the input was read, so a fault can have been missed'),
+      detail,
+    };
+  }
+  if (hasOnlySettings(cluster)) {
+    return { level: 'information', sentence: describeSettings(diagnosis), detail };
+  }
   return goodIfSeen(
     isAllSeen,
     { sentence: l10n.t('No fault found'), detail },
@@ -178,6 +191,29 @@ function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
       detail,
     },
   );
+}
+
+/** Returns true if a limit or a broken archive has ended the reading of a file, or has left out members. */
+function isCut({ unread, cluster }: Diagnosis): boolean {
+  const isAnyFileCut = unread.some(
+    ({ reason, error }) => reason === 'tooMany' || hasCode(error, 'snapshot.notUnpacked'),
+  );
+  return isAnyFileCut || cluster.members.length >= maxMembers;
+}
+
+/** Returns the headline for settings without a problem that holds in every case. */
+function describeSettings(diagnosis: Diagnosis): string {
+  const { cluster, remarks } = diagnosis;
+  const refusal = remarks.find(({ problem }) => problem && problem.effect !== 'ignored');
+  if (refusal) {
+    return remarkTexts[refusal.id](wordsOf(diagnosis, refusal)).title;
+  }
+  if (listJudgements(cluster).every(({ files }) => files.length === 0)) {
+    return l10n.t('These settings could not be checked as etcd would read them');
+  }
+  return describeGaps(cluster).length > 0
+    ? l10n.t('No mistake found in the part of the settings that could be checked')
+    : l10n.t('No mistake found in the settings');
 }
 
 /** Returns the figure of the slowest disk in dumps of the metrics. */

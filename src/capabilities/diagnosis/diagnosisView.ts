@@ -20,8 +20,9 @@ import {
 } from '#report/reportView';
 import type { Level } from '#report/verdict';
 import { type Words, wordsOf } from './causeText';
+import { describeChecks, hasOnlySettings } from './checkedSettings';
 import { describeCause } from './describeCause';
-import { decideVerdict, findOnlyStall, hasMemberDown, symptomLevel, worstSymptom } from './diagnosisVerdict';
+import { decideVerdict, findOnlyStall, hasMemberDown, symptomLevel } from './diagnosisVerdict';
 import { directorySection } from './directorySection';
 import { lanesOf } from './lanesView';
 import { chooseRequest, type NextRequest } from './nextRequest';
@@ -136,7 +137,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
   ) =>
     findings.map((finding): ReportFinding<DiagnosisButton> => {
       const { title, advice } = texts[finding.id](wordsOf(diagnosis, finding));
-      const isVerdict = causes.length === 0 && finding === (worstSymptom(diagnosis) as Finding<string>);
+      const isVerdict = title === verdict.sentence;
       return {
         level: level(finding.id),
         title: isVerdict ? l10n.t('Evidence') : title,
@@ -176,14 +177,20 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
   });
   const lanes = lanesOf(cluster, findOnlyStall(diagnosis)?.periods?.find(({ from }) => from > 0)?.from);
   const isSlow = [...causes, ...symptoms].some(({ id }) => slownessIds.has(id));
+  const remarkSection = remarks.length > 0 && {
+    title: l10n.t('Worth Knowing'),
+    findings: others(remarks, remarkTexts, () => 'information'),
+  };
+  const checks = describeChecks(cluster).map(sentence => [sentence]);
+  const checkSection = checks.length > 0 && { title: l10n.t('What Was Checked in the Settings'), items: checks };
+  // Without a log, these two sections are the answer.
+  const isAboutSettings = hasOnlySettings(cluster);
   const background: readonly (ReportSection<DiagnosisButton> | false | undefined)[] = [
     lanes && { title: l10n.t('Timeline'), lanes },
     isSlow && costSection(cluster, l10n.t('Slowest Ranges'), run => run.ranges),
     isSlow && costSection(cluster, l10n.t('Slowest Clients'), run => run.callers),
-    remarks.length > 0 && {
-      title: l10n.t('Worth Knowing'),
-      findings: others(remarks, remarkTexts, () => 'information'),
-    },
+    !isAboutSettings && remarkSection,
+    !isAboutSettings && checkSection,
   ];
   const members = nodeSection(diagnosis);
   const errors = listErrorSections(diagnosis);
@@ -202,6 +209,8 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
       title: l10n.t('Problems'),
       findings: others(symptoms, symptomTexts, id => symptomLevel(cluster, id)),
     },
+    isAboutSettings && remarkSection,
+    isAboutSettings && checkSection,
     requestSection(request),
     errors.newest,
     ...directorySection(cluster),

@@ -32,6 +32,21 @@ export const endingTexts = {
     ),
     danger: keepData(),
   }),
+  'data-of-older-release': ({ names, subject = '', members: [member] }) => ({
+    title: l10n.t(
+      '{0} cannot start: etcd {1} runs on the data of etcd {2}',
+      names,
+      shortened((member && findMemberVersion(member)) ?? ''),
+      shortened(subject),
+    ),
+    meaning: l10n.t('etcd supports upgrades only from one minor release to the next.'),
+    remedy: l10n.t(
+      'Go back to etcd {0}. Then upgrade all members to etcd {1} before you upgrade further.',
+      shortened(subject),
+      `3.${Number(subject.split('.')[1]) + 1}`,
+    ),
+    danger: keepData(),
+  }),
 } satisfies Record<string, (words: Words) => CauseText>;
 
 /** Returns the sentences about a defect that ends a member in the same way; undefined if there is none. */

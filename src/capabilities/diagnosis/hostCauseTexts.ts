@@ -4,13 +4,12 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { shellWord } from '#core/base/shellQuoting';
 import { isOnlyVoter } from '#core/diagnosis/diagnosedCluster';
-import { compareAuthorities, refusedFlagsOf } from '#core/diagnosis/findingDetails';
-import { inferFlag, inferSetup } from '#core/diagnosis/inferSetup';
+import { compareAuthorities, refusedFlagsOf, suggestFlag } from '#core/diagnosis/findingDetails';
+import { inferFlag, inferSetup, runsUnderKubelet, showsKubernetes } from '#core/diagnosis/inferSetup';
 import { hasOwnAddress, type KnownMember, memberFlag, ownPeerUrl } from '#core/diagnosis/knownMember';
 import { hasQuorum, listNewestMembers } from '#core/diagnosis/membership';
 import { flagName } from '#core/diagnosis/settingsFile';
 import { findMemoryLimit } from '#core/diagnosis/staticPodManifest';
-import { suggestFlag } from '#core/diagnosis/suggestFlag';
 import { isMajority } from '#core/health/memberState';
 import { distributionOf } from '#core/nodes/distributions';
 import { writeStepCommands } from '#core/nodes/nodeScript';
@@ -33,6 +32,7 @@ import {
   withTools,
   writeRepairFor,
 } from './remedies';
+import { describeRefusedSetting, refusalTitle } from './settingTexts';
 import { adviseOnChangedCopy, copyData } from './storedDataTexts';
 
 const noRestart = ({ node }: Words) =>
@@ -61,8 +61,10 @@ function certificateText({ subject, members, names }: Words): string {
 }
 
 export const hostCauseTexts = {
-  'unknown-flag': ({ cluster, names, subject, each }) => ({
-    title: l10n.t('{0} cannot start: this release of etcd does not know one of its flags', names),
+  'unknown-flag': ({ cluster, names, subject, problem, each }) => ({
+    title: problem
+      ? refusalTitle(names, problem)
+      : l10n.t('{0} cannot start: this release of etcd does not know one of its flags', names),
     meaning:
       suggestFlag(subject) &&
       l10n.t('--{0} is probably a misspelling of --{1}.', subject ?? '', suggestFlag(subject) ?? ''),
@@ -101,14 +103,17 @@ export const hostCauseTexts = {
       return changeFlags(node, Object.fromEntries(flags.map(name => [name, null] as const)));
     }),
   }),
-  'invalid-flags': ({ names, subject }) => ({
-    title: l10n.t('{0} cannot start: its settings are not valid', names),
-    remedy: subject
-      ? l10n.t(
-          'Correct what the error names. --name and --initial-advertise-peer-urls must match an entry of --initial-cluster.',
-        )
-      : l10n.t('Correct the setting that the error names.'),
-  }),
+  'invalid-flags': ({ names, subject, problem }) =>
+    problem
+      ? describeRefusedSetting(names, problem)
+      : {
+          title: l10n.t('{0} cannot start: its settings are not valid', names),
+          remedy: subject
+            ? l10n.t(
+                'Correct what the error names. --name and --initial-advertise-peer-urls must match an entry of --initial-cluster.',
+              )
+            : l10n.t('Correct the setting that the error names.'),
+        },
   'listen-name-unknown': ({ names, subject = '', quoted, inspect }) => ({
     title: l10n.t('{0} cannot start: the name {1}, at which it is to listen, cannot be resolved', names, quoted),
     remedy: l10n.t('Add that name to /etc/hosts, or use an IP address in its listen URLs.'),
@@ -162,15 +167,15 @@ export const hostCauseTexts = {
     ]),
     danger: l10n.t('Keep a copy of the data directory before you change anything in it.'),
   }),
-  'stopped-by-signal': ({ names, subject, node, inspect }) => ({
+  'stopped-by-signal': ({ cluster, names, subject, node, inspect }) => ({
     title: subject
       ? l10n.t('Something outside of etcd stops {0} repeatedly', names)
       : l10n.t('Something outside of etcd has stopped {0}', names),
     meaning:
-      `${notAtFault()} ${distributionOf(node).startedBy === 'unit' ? '' : l10n.t('Under a kubelet, the usual reasons are a failing probe, or a container runtime without SystemdCgroup = true.')}`.trim(),
+      `${notAtFault()} ${!runsUnderKubelet(cluster, node) ? '' : l10n.t('Under a kubelet, the usual reasons are a failing probe, or a container runtime without SystemdCgroup = true.')}`.trim(),
     remedy: l10n.t('Find out what sends the signal.'),
     steps: inspect(({ system, unit }) =>
-      ['kubelet', 'unknown'].includes(distributionOf({ system }).startedBy)
+      runsUnderKubelet(cluster, { system })
         ? [
             "journalctl -u kubelet --since=-30min | grep -iE 'killing|probe|sandbox' | tail -n 30",
             'containerd config dump | grep SystemdCgroup',
@@ -236,11 +241,11 @@ export const hostCauseTexts = {
         .map(caller => ({ kind: 'inspect', node: inferSetup(cluster, caller), commands: probes })),
     };
   },
-  'peer-name-unknown': ({ quoted }) => ({
+  'peer-name-unknown': ({ cluster, node, quoted }) => ({
     title: l10n.t('The name of a member cannot be resolved: {0}', quoted),
-    remedy: l10n.t(
-      'Check DNS. In Kubernetes, the Pod must exist, and its headless Service needs publishNotReadyAddresses.',
-    ),
+    remedy: showsKubernetes(cluster, node)
+      ? l10n.t('Check DNS. In Kubernetes, the Pod must exist, and its headless Service needs publishNotReadyAddresses.')
+      : l10n.t('Check DNS and /etc/hosts on the machines of the other members.'),
   }),
   'scheme-mismatch': ({ subject }) =>
     subject === 'peer'
@@ -313,6 +318,13 @@ export const hostCauseTexts = {
     title: l10n.t('{0} cannot be used for outgoing connections: it lacks the usage clientAuth', certificateText(words)),
     remedy: `${l10n.t('Issue it again, with both serverAuth and clientAuth.')}${noRestart(words)}`,
     steps: words.each((_, member) => reissue(words.cluster, member, words.subject)),
+  }),
+  'cert-issuer-usage': ({ quoted }) => ({
+    title: l10n.t('The CA {0} cannot issue certificates for clients or peers: it lacks the usage clientAuth', quoted),
+    meaning: l10n.t('etcd requires this extended key usage of every CA in the chain that limits its usages.'),
+    remedy: l10n.t(
+      'Issue that CA again with both serverAuth and clientAuth, or get the certificate from a different CA.',
+    ),
   }),
   'cert-key-mismatch': ({ cluster, names, inspect }) => ({
     title: l10n.t('{0} cannot start: a private key does not belong to its certificate', names),

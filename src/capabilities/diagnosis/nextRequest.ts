@@ -37,6 +37,8 @@ const settled: readonly SymptomId[] = [
   'volume-unused',
   'writes-left-behind',
   'flags-not-applied',
+  'setting-ignored',
+  'next-start-refused',
   'empty',
   'other-cluster',
   'peer-port-closed',

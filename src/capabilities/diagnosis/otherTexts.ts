@@ -5,6 +5,7 @@ import { presentItems } from '#core/base/collections';
 import type { UnreadDiagnosticReason } from '#core/diagnosis/diagnosticFile';
 import { hasYear, minute, second } from '#core/diagnosis/evidence';
 import type { RemarkId, SymptomId } from '#core/diagnosis/finding';
+import { runsUnderKubelet, showsKubernetes } from '#core/diagnosis/inferSetup';
 import { mergedSpans, type RunPeriod } from '#core/diagnosis/memberRun';
 import { distributionOf } from '#core/nodes/distributions';
 import { andMore, durationText, millisecondsText, nameText, shortened, textLanguage } from '#report/messageText';
@@ -13,6 +14,7 @@ import { dateTimeText } from '#report/timeText';
 import type { Words } from './causeText';
 import { programText } from './programTexts';
 import { writeRepairFor } from './remedies';
+import { settingText } from './settingTexts';
 import { describeComparison } from './storedDataTexts';
 
 export interface OtherText {
@@ -26,11 +28,13 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
     title: l10n.t('{0} is down, and etcdscope does not recognize why', names),
     advice: l10n.t('Check that its machine is on, and that etcd is started there.'),
   }),
-  'not-running': ({ names }) => ({
+  'not-running': ({ cluster, node, names }) => ({
     title: l10n.t('etcd is not running on {0}', names),
-    advice: l10n.t(
-      'Check whether the kubelet or the systemd unit of etcd is running, and read its log. After a crash, the kubelet waits for up to 5 minutes: diagnose again after the next start.',
-    ),
+    advice: runsUnderKubelet(cluster, node)
+      ? l10n.t(
+          'Check whether the kubelet is running, and read its log. After a crash, the kubelet waits for up to 5 minutes: diagnose again after the next start.',
+        )
+      : l10n.t('Check whether the service that starts etcd is running, and read its log.'),
   }),
   'no-leader': words => ({
     title: words.subject
@@ -125,6 +129,8 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
     title: l10n.t('{0} runs with different flags than its manifest has', names),
     advice: l10n.t('If the manifest was not edited just now, check that the kubelet runs, and read its journal.'),
   }),
+  'setting-ignored': settingText,
+  'next-start-refused': settingText,
   unrecognized: ({ evidence: [line] }) => ({
     title: l10n.t('etcdscope does not recognize this error: {0}', shortened(line?.text ?? '')),
     advice: l10n.t('The end of each line usually has the reason.'),
@@ -172,7 +178,7 @@ function adviseWithoutLeader({ cluster: { voters, members } }: Words): string {
     : l10n.t('A majority of the members must run, and reach each other on the peer port. Start those that are down.');
 }
 
-function failedClientText({ reason, subject, quoted, node }: Words): OtherText {
+function failedClientText({ cluster, reason, subject, quoted, node }: Words): OtherText {
   const address = subject ? quoted : l10n.t('the address of etcd');
   switch (reason) {
     case 'refused':
@@ -187,9 +193,11 @@ function failedClientText({ reason, subject, quoted, node }: Words): OtherText {
     case 'noAddress':
       return {
         title: l10n.t('A client cannot resolve {0}', address),
-        advice: l10n.t(
-          'Check the name and DNS. In Kubernetes, check the namespace and the cluster domain, and that the Pods of the Service exist.',
-        ),
+        advice: showsKubernetes(cluster, node)
+          ? l10n.t(
+              'Check the name and DNS. In Kubernetes, check the namespace and the cluster domain, and that the Pods of the Service exist.',
+            )
+          : l10n.t('Check the name, and DNS on the machine of the client.'),
       };
     case 'noRoute':
     case 'noAnswer':
@@ -295,6 +303,7 @@ export const remarkTexts: Readonly<Record<RemarkId, (words: Words) => OtherText>
     title: l10n.t('{0} ignores its flags, because it has --config-file', names),
     advice: l10n.t('Move all settings into that file, also the quota and the compaction.'),
   }),
+  'setting-remark': settingText,
   'gateway-off': ({ names }) => ({
     title: l10n.t('The HTTP gateway of {0} is off', names),
     advice: l10n.t('Clients without gRPC, such as Patroni and APISIX, require enable-grpc-gateway: true.'),

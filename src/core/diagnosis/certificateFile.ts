@@ -13,7 +13,7 @@ export interface FoundCertificate {
 }
 
 /** A bundle of the public authorities has about 150. */
-const maxCertificates = 20;
+export const maxCertificates = 20;
 
 /** Returns the certificates in a PEM file. Nothing else in it is read, such as a private key. */
 export function readCertificates(file: string, lines: ReadonlyMap<number, string>): readonly FoundCertificate[] {
@@ -75,7 +75,14 @@ export function isSignedBy(chain: readonly X509Certificate[], authority: X509Cer
   );
 }
 
+const usageIds = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2', any: '2.5.29.37.0' };
+
 /** Returns true if a certificate has the extended usage clientAuth, or no such limit (RFC 5280, 4.2.1.12). */
 export function permitsCalls({ keyUsage }: X509Certificate): boolean {
-  return !keyUsage || keyUsage.includes('1.3.6.1.5.5.7.3.2');
+  return !keyUsage || keyUsage.includes(usageIds.clientAuth) || keyUsage.includes(usageIds.any);
+}
+
+/** Returns true if the extended usage of a certificate shows that it is meant for a client, and not for a server. */
+export function isOnlyForCalls({ keyUsage }: X509Certificate): boolean {
+  return keyUsage?.includes(usageIds.clientAuth) === true && !keyUsage.includes(usageIds.serverAuth);
 }

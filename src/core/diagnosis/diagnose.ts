@@ -56,7 +56,8 @@ import {
   unsharedWrites,
 } from './internal/rules/positionRules';
 import { programCause } from './internal/rules/programRules';
-import { olderThanData } from './internal/rules/releaseRules';
+import { olderThanData, skippedRelease } from './internal/rules/releaseRules';
+import { refusedInFiles, refusedInLog } from './internal/rules/settingRules';
 import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './internal/rules/startRules';
 import { differentAuthority, differentData, resetNode, unlistedNode } from './internal/rules/stateRules';
 import { apiServerMismatch, podMismatch, processState } from './internal/rules/staticPodRules';
@@ -117,8 +118,11 @@ const recordedRules: readonly Rule[] = [
   restoredAlone,
   forcedNewCluster,
   olderThanData,
+  skippedRelease,
+  refusedInLog,
   ownFault,
   damagedDirectory,
+  refusedInFiles,
   faultInFiles,
   removedPeer,
   unlistedNode,
@@ -248,17 +252,20 @@ const causesWithOwnSubject: readonly string[] = [
   'api-server-setting',
   'settings-unreadable',
   'cert-unreadable',
+  'cert-issuer-usage',
   'unknown-flag',
   'env-shadows-flag',
   'listen-name-unknown',
   'port-in-use',
   'data-of-newer-release',
+  'data-of-older-release',
   'killed',
 ] satisfies CauseId[];
 
 /** Returns one finding for each id, with all its members, unless that would give one member the subject of another. */
 function merged<Id extends string>(findings: readonly Finding<Id>[]): readonly Finding<Id>[] {
-  const identify = ({ id, subject }: Finding<Id>) => (causesWithOwnSubject.includes(id) ? `${id} ${subject}` : id);
+  const identify = ({ id, subject, problem }: Finding<Id>) =>
+    problem || causesWithOwnSubject.includes(id) ? `${id} ${subject}` : id;
   // The subject is a part of a line. Commands need it exactly, also if it is a path that looks random.
   const clean = (subject: string | undefined) => subject && hideCredentials(subject, { keepsOpaque: true });
   return [...groupBy(findings, identify).values()].map(same => {
@@ -269,6 +276,14 @@ function merged<Id extends string>(findings: readonly Finding<Id>[]): readonly F
     return {
       ...first,
       ...(first.subject && { subject: clean(first.subject) }),
+      ...(first.problem && {
+        problem: {
+          ...first.problem,
+          name: clean(first.problem.name) ?? '',
+          detail: clean(first.problem.detail),
+          lines: [],
+        },
+      }),
       ...(same.some(({ subject }) => subject !== first.subject) && {
         subjects: new Map(same.flatMap(({ members, subject }) => members.map(member => [member, clean(subject)]))),
       }),

@@ -9,6 +9,7 @@ import { initialClusterOf } from './knownMember';
 import type { LiveAnswer } from './liveAnswer';
 import type { MemberRun, Signal } from './memberRun';
 import { findExitLine, findLastSignal, lastAbout, listUnresolvedFaults, signalsOf } from './memberRun';
+import type { SettingsJudgement } from './settingProblem';
 
 /** A member that fails to reach a different one at the end of its log. */
 export interface Failure {
@@ -40,6 +41,8 @@ export interface DiagnosedCluster {
   readonly voters: readonly KnownMember[] | undefined;
   readonly runStates: ReadonlyMap<KnownMember, RunState>;
   readonly quorum: 'kept' | 'lost' | 'unknown';
+  /** What etcd would make of the files of each member. */
+  readonly settings: ReadonlyMap<KnownMember, readonly SettingsJudgement[]>;
 }
 
 /**

@@ -7,6 +7,7 @@ import type { Fault, Reason } from './internal/logs/reasons';
 import { hasOwnAddress, type KnownMember } from './knownMember';
 import type { RunPeriod } from './memberRun';
 import type { ProgramMessageId } from './programMessages';
+import type { SettingProblem } from './settingProblem';
 
 /** What is wrong first, as opposed to what follows from it. */
 export type CauseId =
@@ -35,6 +36,7 @@ export type CauseId =
   | 'cert-wrong-ca'
   | 'cert-missing-san'
   | 'cert-usage'
+  | 'cert-issuer-usage'
   | 'clock-skew'
   | 'quota-exceeded'
   | 'alarm-not-disarmed'
@@ -57,6 +59,7 @@ export type CauseId =
   | 'api-server-setting'
   | 'process-suspended'
   | 'known-defect'
+  | 'data-of-older-release'
   | 'program-error';
 
 /** Something is wrong, but it is no known cause. */
@@ -82,6 +85,8 @@ export type SymptomId =
   | 'volume-unused'
   | 'writes-left-behind'
   | 'flags-not-applied'
+  | 'setting-ignored'
+  | 'next-start-refused'
   | 'program-waits'
   | 'program-ended'
   | 'unrecognized';
@@ -93,6 +98,7 @@ export type RemarkId =
   | 'default-peer-url'
   | 'removed-and-stopped'
   | 'flags-ignored'
+  | 'setting-remark'
   | 'gateway-off'
   | 'gateway-refused'
   | 'cert-expires-soon'
@@ -125,6 +131,8 @@ export interface Finding<Id extends string = CauseId> {
   readonly reason?: Reason;
   /** A defect of etcd that is known to end a member in this way. */
   readonly defect?: Advisory | undefined;
+  /** What etcd would refuse or ignore in a file of settings. */
+  readonly problem?: SettingProblem;
 }
 
 /**
@@ -136,7 +144,7 @@ export type Rule<Id extends string = CauseId> = (
   earlier: readonly Finding[],
 ) => readonly Finding<Id>[];
 
-type Details = Pick<Finding, 'subject' | 'time' | 'periods' | 'message' | 'reason' | 'defect'>;
+type Details = Pick<Finding, 'subject' | 'time' | 'periods' | 'message' | 'reason' | 'defect' | 'problem'>;
 type Lines = readonly (Evidence | undefined)[];
 
 export function certain<Id extends string>(
@@ -198,7 +206,7 @@ export const lossesOfData: readonly CauseId[] = [
 
 /** The causes with which etcd would not start or not be reached, whatever its data. */
 const obstacles =
-  /^(?:manifest-(?:duplicate|invalid)|volume-|newest-data|data-exchanged|cert-|ca-differs|disk-f|data-dir-(?:not|read|perm)|unknown-flag|env-shadows|invalid-flags|listen-name|port-in-use|settings-|probe-port|data-of-newer|v2-data)/;
+  /^(?:manifest-(?:duplicate|invalid)|volume-|newest-data|data-exchanged|cert-|ca-differs|disk-f|data-dir-(?:not|read|perm)|unknown-flag|env-shadows|invalid-flags|listen-name|port-in-use|settings-|probe-port|data-of-(?:newer|older)|v2-data)/;
 
 /** @param exception Causes that do not count. */
 export function findingHasObstacle(causes: readonly Finding[], member: KnownMember, exception?: RegExp): boolean {

@@ -5,6 +5,7 @@ import { refusedFlags } from '../operations/etcdFlags';
 import type { DiagnosedCluster } from './diagnosedCluster';
 import type { Evidence } from './evidence';
 import type { ReadFile } from './internal/readDiagnostics';
+import { flagTable } from './internal/settings/settingTables';
 import type { KnownMember } from './knownMember';
 import { factOnNode } from './knownMember';
 import type { DataDirectory } from './memberDirectory';
@@ -39,6 +40,11 @@ export function findUnusedDatabases(member: KnownMember): readonly Evidence[] {
   return (node?.flags.has('data-dir') ? node.databases : [])
     .filter(({ path }) => path !== `${node?.dataDirectory}/member/snap/db`)
     .map(({ path, bytes }) => factOnNode(member, path, `${bytes} bytes, not used by etcd`));
+}
+
+/** Returns the flag that an unknown one is probably a misspelling of. */
+export function suggestFlag(name: string | undefined): string | undefined {
+  return name === undefined ? undefined : flagTable.suggest(name);
 }
 
 /** Returns the flags of a member that its release does not know. etcd itself names only the first. */

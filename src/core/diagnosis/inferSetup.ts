@@ -9,6 +9,7 @@ import type { ClientFiles, NodeSetup } from '../nodes/nodeSetup';
 import { setupPlaceholders } from '../nodes/nodeSetup';
 import { hostOfUrl } from '../nodes/urlParts';
 import type { DiagnosedCluster } from './diagnosedCluster';
+import { findPod } from './internal/bundleLayouts';
 import type { KnownMember } from './knownMember';
 import { memberFlag, peerUrlOf } from './knownMember';
 import { signalsOf } from './memberRun';
@@ -50,6 +51,22 @@ export function inferSetup(cluster: DiagnosedCluster, member: KnownMember | unde
     client: isPlainEtcd ? inferClient(cluster, member, endpoint) : undefined,
     unit: startedBy === 'unit' ? (findAmong(cluster, member, inferUnit) ?? setupPlaceholders.unit) : undefined,
   });
+}
+
+/** Returns true if etcd belongs to a distribution of Kubernetes, or runs in a Pod. */
+export function showsKubernetes(cluster: DiagnosedCluster, node: Pick<NodeSetup, 'system'>): boolean {
+  return !distributionOf(node).isPlainEtcd || showsPods(cluster);
+}
+
+export function runsUnderKubelet(cluster: DiagnosedCluster, node: Pick<NodeSetup, 'system'>): boolean {
+  const { startedBy } = distributionOf(node);
+  return startedBy === 'kubelet' || (startedBy !== 'unit' && showsPods(cluster));
+}
+
+function showsPods({ files }: DiagnosedCluster): boolean {
+  return files.some(
+    ({ name, signs, settings }) => signs?.runtime === 'pods' || settings?.kind === 'manifest' || findPod(name),
+  );
 }
 
 /** Returns the client URL of a member. If it is unknown, it probably has the scheme and the port of the others. */

@@ -20,6 +20,8 @@ export interface SettingsFile {
   readonly environmentFile?: string | undefined;
   /** The line in which the status of a Pod says that it ran out of memory. */
   readonly outOfMemory?: Evidence | undefined;
+  /** True if it has more settings than are kept. */
+  readonly isCut?: boolean;
 }
 
 const maxParts = 9;
@@ -65,6 +67,11 @@ export function readSettings(file: string, lines: ReadonlyMap<number, string>): 
   return parts.flatMap(part => readPart(file, part) ?? []);
 }
 
+/** Returns true if a text can have more members or settings than {@link readSettings} has returned. */
+export function areSettingsCut(parts: readonly (SettingsFile | undefined)[]): boolean {
+  return parts.length >= maxParts || parts.some(part => part?.isCut);
+}
+
 /** Returns undefined if the lines are no settings of etcd. */
 function readPart(file: string, lines: ReadonlyMap<number, string>): SettingsFile | undefined {
   // The usage that etcd prints after an error, and the commands of its tools, have flags too.
@@ -90,6 +97,7 @@ function readPart(file: string, lines: ReadonlyMap<number, string>): SettingsFil
     user: /^User=(\w[\w-]{0,31})$/m.exec(text)?.[1],
     environmentFile: /^EnvironmentFile=-?(\/[\w./-]{1,200})$/m.exec(text)?.[1],
     outOfMemory: killed && quoteLine(file, ...killed),
+    isCut: settings.length >= maxSettings,
   };
 }
 

@@ -45,3 +45,24 @@ export function hasValidSignature(certificate: X509Certificate, issuer: X509Cert
     return false;
   }
 }
+
+/** Real chains have up to three. Each step verifies signatures. */
+const maxIssuers = 5;
+
+/** Returns the candidates that have signed a certificate, directly or through each other, the nearest first. */
+export function listIssuers(
+  certificate: X509Certificate,
+  candidates: readonly X509Certificate[],
+): readonly X509Certificate[] {
+  const issuers: X509Certificate[] = [];
+  let signed = certificate;
+  while (issuers.length < maxIssuers && signed.subject !== signed.issuer) {
+    const issuer = candidates.find(each => each.subject === signed.issuer && hasValidSignature(signed, each));
+    if (!issuer) {
+      break;
+    }
+    issuers.push(issuer);
+    signed = issuer;
+  }
+  return issuers;
+}

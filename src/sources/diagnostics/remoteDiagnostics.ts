@@ -27,6 +27,7 @@ export async function* podDiagnostics(
   const namespaces = await listEtcdPods(scope, tools, signal);
   const [namespace, pods] = onlyOf([...namespaces], [...namespaces.keys()], destination);
   const place = { context: scope.context, namespace };
+  yield* pods.slice(maxPods).map(name => ({ name, kind: 'unread', reason: 'tooMany' }) as const);
   for (const pod of pods.slice(0, maxPods)) {
     const [object] = await getObjects(place, 'pods', [pod], tools, signal);
     yield {
@@ -40,7 +41,12 @@ export async function* podDiagnostics(
     for (const isPrevious of [true, false]) {
       const name = `${pod}/${isPrevious ? 'previous' : 'current'}.log`;
       try {
-        yield { name, text: await readPodLog(place, pod, { isPrevious, maxLines: maxLogLines }, tools, signal) };
+        const text = await readPodLog(place, pod, { isPrevious, maxLines: maxLogLines }, tools, signal);
+        yield { name, text };
+        // No member is asked here, so an alarm in the older lines would go unnoticed.
+        if (!isPrevious && text.split('\n').length > maxLogLines) {
+          yield { name, kind: 'unread', reason: 'tooMany' };
+        }
       } catch (error) {
         throwUnless(error, 'connection.tunnelDown', 'connection.tunnelRefused');
         // A container that has never restarted has no previous log.

@@ -57,6 +57,11 @@ export const causeExamples: Readonly<Record<Exclude<CauseId, 'program-error' | '
   'disk-full': { group: 'start', messages: ['no space left on device'] },
   'disk-failure': { group: 'start', messages: ['input/output error', 'read-only file system'] },
   'data-of-newer-release': { group: 'start', subject: '3.5', messages: ['cluster cannot be downgraded'] },
+  'data-of-older-release': {
+    group: 'start',
+    subject: '3.5',
+    title: 'cp-2 cannot start: etcd 3.7 runs on the data of etcd 3.5',
+  },
   'v2-data': { group: 'start', messages: ['detected disallowed custom content in v2store'] },
   'manifest-invalid': { group: 'start', subject: 'etcd.yaml' },
   'manifest-missing': { group: 'start', subject: '/root/etcd.yaml' },
@@ -123,6 +128,11 @@ export const causeExamples: Readonly<Record<Exclude<CauseId, 'program-error' | '
     group: 'network',
     subject: 'server',
     messages: ['x509: certificate is valid for 127.0.0.1, not 10.0.0.2', "it doesn't contain any IP SANs"],
+  },
+  'cert-issuer-usage': {
+    group: 'network',
+    subject: 'Server CA',
+    messages: ['x509: certificate specifies an incompatible key usage'],
   },
   'cert-usage': {
     group: 'network',

@@ -23,6 +23,7 @@ import { findExitLine, findLastSignal, isLeaderless, lastAbout, signalsOf } from
 import { findMembers } from './findMembers';
 import { judgeReports } from './logs/currentLines';
 import type { ReadFile } from './readDiagnostics';
+import { judgeSettings } from './settings/judgeSettings';
 
 export function assembleCluster(files: readonly ReadFile[], now: number): DiagnosedCluster {
   const main = chooseMainAnswer(files.flatMap(({ inquiry }) => inquiry?.answer ?? []));
@@ -56,6 +57,7 @@ export function assembleCluster(files: readonly ReadFile[], now: number): Diagno
     voters,
     runStates,
     quorum: judgeQuorum({ main, voters, runStates }),
+    settings: new Map(members.map(member => [member, judgeSettings(member, files)])),
   };
 }
 

@@ -5,7 +5,7 @@ import { yieldIfDue } from '../../base/eventLoop';
 import type { MemberMetrics } from '../../health/memberMetrics';
 import { readMemberMetrics } from '../../health/readMemberMetrics';
 import type { NodeProfile } from '../../nodes/nodeProfile';
-import { type FoundCertificate, readCertificates } from '../certificateFile';
+import { type FoundCertificate, maxCertificates, readCertificates } from '../certificateFile';
 import type { DiagnosticFile, UnreadDiagnosticReason } from '../diagnosticFile';
 import { type Evidence, evidenceWithoutLine } from '../evidence';
 import type { Inquiry } from '../liveAnswer';
@@ -13,14 +13,16 @@ import type { DataDirectory } from '../memberDirectory';
 import type { MemberPosition } from '../memberPosition';
 import type { MemberRun } from '../memberRun';
 import type { PortAnswer } from '../probePort';
-import { readSettings, type SettingsFile } from '../settingsFile';
+import { areSettingsCut, readSettings, type SettingsFile } from '../settingsFile';
 import { maxManifest, readManifest, type StaticPod } from '../staticPodManifest';
 import { findPod, isOfSidecar } from './bundleLayouts';
 import { readDataDirectory } from './files/dataDirectory';
-import { type PastedOutput, readPastedOutput } from './files/pastedOutput';
+import { isOutputCut, type PastedOutput, readPastedOutput } from './files/pastedOutput';
 import { type PasteSigns, readSigns } from './files/pasteSigns';
 import type { LoggedError } from './logs/loggedErrors';
 import { LogReader } from './logs/logReader';
+import { readSource } from './settings/readSource';
+import type { SettingsSource } from './settings/settingsSource';
 
 export interface PastedMetrics extends MemberMetrics {
   readonly id: string | undefined;
@@ -40,6 +42,10 @@ export interface ReadFile {
   /** Present for the settings of etcd in a folder of static Pods. */
   readonly manifest?: StaticPod | undefined;
   readonly settings?: SettingsFile | undefined;
+  /** Present if the whole text is one file of settings. */
+  readonly source?: SettingsSource | undefined;
+  /** The release in the output of `etcd --version`. */
+  readonly printedVersion?: string | undefined;
   readonly certificates: readonly FoundCertificate[];
   readonly output?: PastedOutput | undefined;
   readonly metrics?: PastedMetrics | undefined;
@@ -66,6 +72,8 @@ export interface ReadDiagnostics {
 
 /** The number of signals, settings and certificates in all files, which bounds the memory. */
 const maxFacts = 60_000;
+/** What a file of settings counts beside its settings, for the lines that only its exact form has. */
+const sourceFacts = 200;
 
 /** @throws EtcdscopeError `cancelled`, and what `diagnostics` throws. A file that cannot be read is only listed. */
 export async function readDiagnostics(
@@ -88,6 +96,7 @@ export async function readDiagnostics(
           (sum, run) => sum + run.signals.size + run.ranges.size + run.callers.size,
           0,
         );
+        facts += read.source ? sourceFacts : 0;
         facts += 20 + (read.errors?.length ?? 0) + read.certificates.length + (read.settings?.settings.length ?? 0);
       }
     } catch (error) {
@@ -176,15 +185,32 @@ async function readText(
   }
   const metrics = readMetrics(name, otherLines);
   const [settings, ...ofOthers] = metrics ? [] : readSettings(name, otherLines);
+  const isWhole = runs.length === 0 && start.length <= maxManifest;
+  const source = isWhole
+    ? readSource(
+        name,
+        Buffer.from(start, 'latin1')
+          .toString()
+          .replace(/^\uFEFF/, ''),
+      )
+    : undefined;
   const parts = {
     programs: programs.length > 0 && !metrics ? programs : undefined,
     manifest: settings && /(?:^|\/)manifests\/[^./][^/]*$/.test(name) ? readManifest(name, start) : undefined,
-    settings,
+    settings:
+      settings ?? (source && { file: name, kind: source.kind === 'pod' ? 'manifest' : source.kind, settings: [] }),
+    source,
+    printedVersion: isWhole ? /^etcd Version: (\d[\w.-]{0,30})\r?$/m.exec(start)?.[1] : undefined,
     output: readPastedOutput(name, otherLines),
     metrics,
-  };
+  } as const;
   const certificates = readCertificates(name, otherLines);
-  if (isCut) {
+  if (
+    isCut ||
+    areSettingsCut([settings, ...ofOthers]) ||
+    certificates.length >= maxCertificates ||
+    isOutputCut(parts.output)
+  ) {
     omit('tooMany');
   }
   const isKnown = runs.length + certificates.length > 0 || Object.values(parts).some(Boolean);

@@ -44,10 +44,15 @@ export function tlsTexts(): ErrorTexts<'tls'> {
     'tls.invalidCertificate': { summary: l10n.t('certificate not accepted'), sentence: explainInvalidCertificate },
     'tls.clientCertificateRequired': {
       summary: l10n.t('client certificate required'),
-      sentence: ({ cluster }) =>
-        l10n.t(
-          '{cluster} requires a client certificate. Edit the connection and choose a client certificate and its key. With kubeadm, the certificates are in /etc/kubernetes/pki/etcd on the control plane nodes.',
-          { cluster },
+      sentence: ({ cluster, caFile }) =>
+        sentences(
+          l10n.t(
+            '{cluster} requires a client certificate. Edit the connection and choose a client certificate and its key.',
+            { cluster },
+          ),
+          caFile?.includes('pki/etcd')
+            ? l10n.t('With kubeadm, the certificates are in /etc/kubernetes/pki/etcd on the control plane nodes.')
+            : undefined,
         ),
     },
     'tls.clientCertificateRejected': {
@@ -260,6 +265,10 @@ function explainRejectedClient({
     );
   }
   const rejected = l10n.t('{cluster} rejected the client certificate.', { cluster });
+  const ofIssuer = explainIssuerFlaw(fact('reason'), fact('issuer') ?? '');
+  if (ofIssuer !== undefined) {
+    return sentences(rejected, ofIssuer);
+  }
   const validFrom = fact('validFrom');
   if (validFrom !== undefined) {
     return sentences(
@@ -289,6 +298,27 @@ function explainRejectedClient({
       'The member does not say why, but its log does. Compare the certificate with --trusted-ca-file and --client-cert-allowed-hostname of the member, and check its clock.',
     ),
   );
+}
+
+function explainIssuerFlaw(reason: string | undefined, name: string): string | undefined {
+  switch (reason) {
+    case 'issuerNotForClients':
+      return l10n.t(
+        "The extended key usage of the CA '{name}' in its chain does not include client authentication (clientAuth). Issue that CA again with this usage, or get the client certificate from a different CA.",
+        { name },
+      );
+    case 'issuerExpired':
+      return l10n.t("The CA '{name}' in its chain has expired. Replace it in the file of the client certificate.", {
+        name,
+      });
+    case 'issuerCannotSign':
+      return l10n.t(
+        "The certificate '{name}' in its chain may not sign others. Issue it again with CA:TRUE and the key usage keyCertSign.",
+        { name },
+      );
+    default:
+      return undefined;
+  }
 }
 
 function explainFailedHandshake({ cluster, fact }: ErrorSubject<'alert' | 'answer' | 'reason'>): string {

@@ -96,6 +96,11 @@ export function readPastedOutput(file: string, lines: ReadonlyMap<number, string
   return Object.values(output).some(list => list.length > 0) ? output : undefined;
 }
 
+/** Returns true if a text can have more rows than were kept. */
+export function isOutputCut(output: PastedOutput | undefined): boolean {
+  return Object.values(output ?? {}).some(rows => rows.length >= maxRows);
+}
+
 /**
  * Returns the members in the error with which etcd refuses `--initial-cluster`
  * (server/etcdserver/api/membership/cluster.go, `String`).

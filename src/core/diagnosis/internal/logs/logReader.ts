@@ -27,7 +27,7 @@ export interface ReadLog {
    */
   readonly otherLines: ReadonlyMap<number, string>;
   readonly errors: readonly LoggedError[];
-  /** True if it has more hosts or more starts than are kept. */
+  /** True if it has more hosts, programs or other lines than are kept. */
   readonly isCut: boolean;
 }
 
@@ -130,7 +130,8 @@ export class LogReader {
     const runs = [...this.streams.values()].flatMap(stream => stream.runs);
     // k3s starts a temporary member on a copy of its data, to read the certificates in it.
     const real = runs.filter(run => isOfProcess(run) && !run.flags.get('data-dir')?.endsWith('etcd-tmp'));
-    const { otherLines, isCut } = this;
+    const { otherLines } = this;
+    const isCut = this.isCut || this.programs.isCut;
     return { runs: real, programs: this.programs.finish(), errors: this.errors.finish(), otherLines, isCut };
   }
 
@@ -174,9 +175,17 @@ export class LogReader {
     } else {
       this.readProcess(at, stream);
     }
-    if (format === 'raw' && program === '' && this.otherLength < maxOtherText && this.otherLines.size < maxOtherLines) {
+    if (format === 'raw' && program === '') {
+      this.keepOtherLine(text);
+    }
+  }
+
+  private keepOtherLine(text: string): void {
+    if (this.otherLength < maxOtherText && this.otherLines.size < maxOtherLines) {
       this.otherLength += text.length;
       this.otherLines.set(this.number, decoded(text, maxLine));
+    } else {
+      this.isCut = true;
     }
   }
 

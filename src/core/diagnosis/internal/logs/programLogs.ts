@@ -81,6 +81,8 @@ interface Program {
 }
 
 export class ProgramLogs {
+  /** True if there were more programs around etcd than are kept. */
+  isCut = false;
   private readonly programs = new Map<string, Program>();
   /** The program that the name of the file or of its current section names. */
   private section: string;
@@ -268,6 +270,7 @@ export class ProgramLogs {
     const isRelated = !known && name.search(knownProgram) >= 0;
     // A journal has any number of programs, which must not displace those that matter.
     if (known || this.programs.size >= (isRelated ? 2 : 1) * maxPrograms) {
+      this.isCut ||= isRelated;
       return known;
     }
     const run = newRun({ file: this.file, origin: decoded(origin), program: decoded(name), hasStart: false });

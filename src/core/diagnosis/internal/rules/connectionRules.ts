@@ -2,8 +2,9 @@
 
 import { isIP } from 'node:net';
 import { presentItems } from '../../../base/collections';
+import { listIssuers } from '../../../etcd/certificates';
 import { addressOf, hostOfUrl } from '../../../nodes/urlParts';
-import { type FoundCertificate, isSignedBy, permitsCalls } from '../../certificateFile';
+import { type FoundCertificate, isOnlyForCalls, isSignedBy, permitsCalls } from '../../certificateFile';
 import { currentRun, type DiagnosedCluster, type Failure, isRecent } from '../../diagnosedCluster';
 import { type Evidence, isAfter, second } from '../../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../../finding';
@@ -219,12 +220,14 @@ export const certificates: Rule = (cluster, earlier) => {
   const skewed = early.flatMap(({ reporter }) => reporter ?? []);
   const misused = handshakesOf(cluster, 'wrongUsage');
   // A folder of Kubernetes also has the certificates of other servers, such as apiserver.crt.
-  const onlyForServers = all.filter(
+  const callers = all.filter(
     ({ role, evidence, certificate }) =>
-      ((role === 'client' && (misused.length > 0 || evidence.file.split('/').at(-1)?.includes('client'))) ||
-        (role === 'peer' && members.length > 1)) &&
-      !permitsCalls(certificate),
+      (role === 'client' && (misused.length > 0 || evidence.file.split('/').at(-1)?.includes('client'))) ||
+      (role === 'peer' && members.length > 1) ||
+      (role !== 'ca' && isOnlyForCalls(certificate)),
   );
+  const onlyForServers = callers.filter(({ certificate }) => !permitsCalls(certificate));
+  const ofIssuers = isSuspected ? findIssuersWithoutCalls(callers, all, misused) : [];
   const hasCause = (member: KnownMember | undefined, cause: CauseId) =>
     earlier.some(({ id, members: own }) => id === cause && own.includes(member as KnownMember));
   const found = presentItems([
@@ -236,7 +239,8 @@ export const certificates: Rule = (cluster, earlier) => {
       ofOtherAuthority(all),
       isSuspected,
     ),
-    ...certificateCause('cert-usage', misused, onlyForServers, isSuspected),
+    ...certificateCause('cert-usage', ofIssuers.length > 0 ? [] : misused, onlyForServers, isSuspected),
+    ...ofIssuers,
     early.length > 0 && likely('clock-skew', skewed, linesOf(early)),
   ]);
   const unnamed = handshakesOf(cluster, 'missingName').filter(each => !hasCause(each.other, 'address-changed'));
@@ -245,6 +249,31 @@ export const certificates: Rule = (cluster, earlier) => {
     ...certificateCause('cert-missing-san', unnamed, all.filter(lacksName), isSuspected && found.length === 0),
   ];
 };
+
+/** Go requires the usage clientAuth of every certificate in the chain of a caller, also of the CAs. */
+function findIssuersWithoutCalls(
+  callers: readonly OwnedCertificate[],
+  all: readonly OwnedCertificate[],
+  logged: readonly Handshake[],
+): readonly Finding[] {
+  const authorities = all.filter(({ role }) => role === 'ca').slice(0, 60);
+  if (authorities.every(({ certificate }) => permitsCalls(certificate))) {
+    return [];
+  }
+  return callers.slice(0, 60).flatMap(({ certificate, chain, member, role, evidence }) => {
+    // The file of the caller has the copy that it sends.
+    const candidates = [...chain, ...authorities.map(each => each.certificate)];
+    const flawed = listIssuers(certificate, candidates).find(each => !permitsCalls(each));
+    const issuer = authorities.find(each => each.certificate === flawed);
+    if (!issuer || !permitsCalls(certificate)) {
+      return [];
+    }
+    const { subject = '' } = issuer.certificate;
+    const lines = [issuer.evidence, evidence, ...linesOf(logged)];
+    const owners = member && role === 'peer' ? [member] : [];
+    return certain('cert-issuer-usage', owners, lines, { subject: /^CN=(.*)$/m.exec(subject)?.[1] ?? subject });
+  });
+}
 
 /** Returns the certificates that the authority of most members has not signed. */
 function ofOtherAuthority(all: readonly OwnedCertificate[]): readonly OwnedCertificate[] {

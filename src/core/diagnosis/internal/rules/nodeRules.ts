@@ -207,9 +207,14 @@ export const nodeWarnings: Rule<SymptomId> = ({ members, main }, causes) =>
       return found.length > 0 ? [certain(id, [member], found)] : [];
     };
     const copies = warn('manifest-copy', ...findManifestCopies(member).map(({ name }) => evidenceWithoutLine(name)));
-    // A copy also works against the repair of a different fault.
+    // A copy also works against the repair of a different fault, and the flag takes effect as soon as that is repaired.
     if (isExplained(causes, member)) {
-      return causes.some(({ id, members: own }) => id.startsWith('manifest') && own.includes(member)) ? [] : copies;
+      const hasCause = (start: string) =>
+        causes.some(each => each.id.startsWith(start) && each.members.includes(member));
+      return [
+        ...warn('force-flag-set', !hasCause('forced-new-cluster') && findForceFlag(member)),
+        ...(hasCause('manifest') ? [] : copies),
+      ];
     }
     const isFull = node?.freeBytes !== undefined && node.freeBytes < 2 * logFileBytes;
     return [
@@ -229,7 +234,7 @@ function findForceFlag(member: KnownMember): Evidence | undefined {
   const name = 'force-new-cluster';
   const settings = member.files.flatMap(file => file.settings?.settings ?? []);
   if (settings.length > 0) {
-    return settings.find(each => each.name === name && each.value === 'true')?.evidence;
+    return settings.find(each => each.name === name && /^(?:true|t|1|yes|y|on)$/i.test(each.value))?.evidence;
   }
   const run = currentRun(member);
   const isSet = run?.flags.get(name) === 'true';

@@ -24,6 +24,7 @@ import { nodeWarnings } from './nodeRules';
 import { isProvenHealthy } from './overruling';
 import { writesLeftBehind } from './positionRules';
 import { findLastError, findProgramSymptoms, findWorstLines } from './programRules';
+import { settingRemarks, settingWarnings } from './settingRules';
 import { isRetired } from './startRules';
 
 export const symptoms: Rule<SymptomId> = (cluster, causes) => {
@@ -59,7 +60,7 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
   const found = [...ofEtcd, ...ofPrograms, ...writesLeftBehind(cluster, causes), ...nodeWarnings(cluster, causes)];
   const isShownHealthy = cluster.main !== undefined || (cluster.quorum === 'kept' && !isExcerpt(members));
   const worst = found.length + causes.length > 0 || isShownHealthy ? [] : findWorstLines(cluster);
-  return worst.length > 0 ? [certain('unrecognized', [], worst)] : found;
+  return [...(worst.length > 0 ? [certain('unrecognized', [], worst)] : found), ...settingWarnings(cluster, causes)];
 };
 
 /** Returns the last errors in the logs of a cluster that works. */
@@ -214,10 +215,16 @@ export const remarks: Rule<RemarkId> = (cluster, causes) => {
     const isDefault =
       isFine && listed.url === defaultPeerUrl && (ownPeerUrl(member) ?? defaultPeerUrl) !== defaultPeerUrl;
     const gateway = signalsOf(run, 'rejected').find(
-      ({ reason }) => reason === 'wrongUsage' && !causes.some(({ id }) => id === 'cert-usage'),
+      ({ reason }) =>
+        reason === 'wrongUsage' && !causes.some(({ id }) => id === 'cert-usage' || id === 'cert-issuer-usage'),
     );
+    const namesIgnoredFlags = cluster.settings
+      .get(member)
+      ?.some(({ problems }) => problems.some(({ id }) => id === 'besideFile'));
     return presentItems([
-      ...signalsOf(run, 'flagsIgnored').map(({ last }) => certain('flags-ignored', [member], [last])),
+      ...(namesIgnoredFlags ? [] : signalsOf(run, 'flagsIgnored')).map(({ last }) =>
+        certain('flags-ignored', [member], [last]),
+      ),
       memberFlag(member, 'enable-grpc-gateway') === 'false' && certain('gateway-off', [member], []),
       gateway && likely('gateway-refused', [member], [gateway.last]),
       past && isFine && !findExitLine(run) && certain('earlier-fault', [member], [past], { time: past.time }),
@@ -230,5 +237,9 @@ export const remarks: Rule<RemarkId> = (cluster, causes) => {
   const time = Math.min(...expiring.map(({ certificate }) => Date.parse(certificate.validTo)));
   const owners = expiring.flatMap(({ member }) => member ?? []);
   const lines = expiring.map(({ evidence }) => evidence);
-  return presentItems([...ofMembers, expiring.length > 0 && certain('cert-expires-soon', owners, lines, { time })]);
+  return presentItems([
+    ...settingRemarks(cluster, causes),
+    ...ofMembers,
+    expiring.length > 0 && certain('cert-expires-soon', owners, lines, { time }),
+  ]);
 };

@@ -25,6 +25,7 @@ const claims: Partial<Record<CauseId, 'alarm' | 'certificate' | 'learner' | 'noQ
   'address-changed': 'nothing',
   'cert-missing-san': 'nothing',
   'cert-usage': 'nothing',
+  'cert-issuer-usage': 'nothing',
   'peer-unreachable': 'nothing',
   'slow-disk': 'nothing',
   'clock-skew': 'nothing',

@@ -3,11 +3,12 @@
 import { type Advisory, advisories, isAffectedByAdvisory } from '../../../health/advisories';
 import { parseEtcdRelease } from '../../../health/etcdReleases';
 import { isOlderRelease } from '../../../snapshot/snapshotDescription';
+import { currentRun } from '../../diagnosedCluster';
 import { type Evidence, evidenceWithoutLine } from '../../evidence';
 import { isExplained, likely, type Rule } from '../../finding';
 import { findMemberVersion } from '../../findingDetails';
 import type { KnownMember } from '../../knownMember';
-import { findExitLine, findLastSignal, signalsOf } from '../../memberRun';
+import { findExitLine, findLastSignal, listUnresolvedFaults, signalsOf } from '../../memberRun';
 
 /** Returns the defect with which a release is known to end like this. If the release is unknown, any one counts. */
 export function findDefect(version: string | undefined, { text }: Evidence): Advisory | undefined {
@@ -48,4 +49,23 @@ export const olderThanData: Rule = ({ members, runStates }, earlier) =>
     }
     const lines = [findExitLine(run), findLastSignal(run, 'starting'), data.line];
     return likely('data-of-newer-release', [member], lines, { subject: data.release });
+  });
+
+/** etcd supports upgrades only to the next minor release. Data of an older one can end it in any way. */
+export const skippedRelease: Rule = ({ members }, earlier) =>
+  members.flatMap(member => {
+    const run = currentRun(member);
+    const [, minor = 0] = parseEtcdRelease(findMemberVersion(member) ?? '') ?? [];
+    const data = findDataRelease(member);
+    const dataMinor = Number(data?.release.split('.')[1] ?? 0);
+    // A new cluster begins at 3.0.
+    const isSkipped = dataMinor > 0 && minor - dataMinor > 1;
+    const faults = listUnresolvedFaults(run);
+    const endsUnexplained = faults.length > 0 && faults.every(({ reason }) => reason === 'unknown-error');
+    const hasWorked = findLastSignal(run, 'ready', 'upgraded') !== undefined;
+    if (!data || !isSkipped || !endsUnexplained || hasWorked || isExplained(earlier, member)) {
+      return [];
+    }
+    const lines = [faults[0]?.last, findLastSignal(run, 'starting'), data.line];
+    return likely('data-of-older-release', [member], lines, { subject: data.release });
   });

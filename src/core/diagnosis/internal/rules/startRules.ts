@@ -45,7 +45,9 @@ export const ownFault: Rule = (cluster, earlier) =>
     ) {
       return [];
     }
-    if (isEndedByClone(earlier, member, fault)) {
+    const isNamedInFiles =
+      id === 'invalid-flags' && earlier.some(each => each.id === id && each.members.includes(member));
+    if (isNamedInFiles || isEndedByClone(earlier, member, fault)) {
       return [];
     }
     // The kubelet keeps the log of the former Pod for a while. If no new one has started, that is the fault.
@@ -157,12 +159,13 @@ function unknownFlags(member: KnownMember): readonly Evidence[] {
 }
 
 /** What the files of a member show, if its log does not contradict them. */
-export const faultInFiles: Rule = ({ members, runStates }, earlier) =>
+export const faultInFiles: Rule = ({ members, runStates, settings }, earlier) =>
   members.flatMap(member => {
+    // A paste is not judged exactly, but its flags can still be wrong.
+    const isJudged = !member.node && settings.get(member)?.every(({ files }) => files.length > 0);
+    const ofFlags = isJudged ? [] : (['unknown-flag', 'env-shadows-flag'] as const);
     const ids =
-      member.runs.length === 0
-        ? (['unknown-flag', 'env-shadows-flag', 'data-dir-permission', 'disk-full'] as const)
-        : (['disk-full'] as const);
+      member.runs.length === 0 ? ([...ofFlags, 'data-dir-permission', 'disk-full'] as const) : (['disk-full'] as const);
     const isUnexplained = !isExplained(earlier, member) && runStates.get(member) !== 'serving';
     return ids
       .filter(id => isUnexplained && supportOf(member, id).length > 0)
