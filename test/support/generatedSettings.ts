@@ -4,6 +4,7 @@
  */
 
 import { join } from 'node:path';
+import { presentItems } from '#core/base/collections';
 import type { SeededRandom } from './seededRandom';
 import type { Texts } from './troubleCases';
 
@@ -334,7 +335,7 @@ function writeCommand(draft: Draft, usesVariables: boolean, random: SeededRandom
     const manifest = [
       ...['apiVersion: v1', 'kind: Pod', 'metadata:', '  name: etcd', 'spec:', '  containers:', '  - name: etcd'],
       `    image: registry.k8s.io/etcd:${around.version}-0`,
-      ...['    command:', '    - etcd', ...(random.below(2) === 0 ? ['    args:'] : [])],
+      ...presentItems(['    command:', '    - etcd', random.below(2) === 0 && '    args:']),
       ...words.map(word => `    - ${word.startsWith('--') && word.includes('=') ? word : `"${word}"`}`),
       '    env:',
       ...assignments.flatMap(([name, value]) => [`    - name: ${name}`, `      value: "${value}"`]),
@@ -345,8 +346,9 @@ function writeCommand(draft: Draft, usesVariables: boolean, random: SeededRandom
   const quote = random.pick(['', '"']);
   const unit = [
     ...['[Unit]', 'Description=etcd', '', '[Service]', 'Type=notify'],
-    ...(hasFile ? ['EnvironmentFile=/etc/etcd.env'] : []),
-    ...(hasFile ? [] : assignments.map(([name, value]) => `Environment=${quote}${name}=${value}${quote}`)),
+    ...(hasFile
+      ? ['EnvironmentFile=/etc/etcd.env']
+      : assignments.map(([name, value]) => `Environment=${quote}${name}=${value}${quote}`)),
     ['ExecStart=/usr/local/bin/etcd', ...words].join(random.pick([' ', ' \\\n  '])),
     'Restart=always',
   ];

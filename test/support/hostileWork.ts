@@ -11,7 +11,10 @@ import { bytesFromText, emptyBytes, latin1FromBytes } from '#core/base/bytes';
 import { describeError, isEtcdscopeError, throwUnless } from '#core/base/errors';
 import { readPastedOutput } from '#core/diagnosis/internal/files/pastedOutput';
 import { LogReader } from '#core/diagnosis/internal/logs/logReader';
+import { judgeSettings } from '#core/diagnosis/internal/settings/judgeSettings';
+import { readSource } from '#core/diagnosis/internal/settings/readSource';
 import { readSettings } from '#core/diagnosis/settingsFile';
+import { maxManifest } from '#core/diagnosis/staticPodManifest';
 import { parseAtRest } from '#core/encryption/parseAtRest';
 import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
 import { parseEndpoints } from '#core/etcd/endpoint';
@@ -302,6 +305,25 @@ export const workOnTexts: readonly HostileWork<string>[] = [
       }
       const { otherLines } = reader.finish();
       return [readSettings('', new Map([...otherLines, [0, '--data-dir=/a']])), readPastedOutput('', otherLines)];
+    },
+  },
+  {
+    name: 'settings of etcd',
+    run: text => {
+      const value = text.slice(0, maxManifest - 200);
+      const files = [
+        `name: a\ninitial-cluster: ${value}`,
+        `[Service]\nExecStart=/usr/bin/etcd --listen-client-urls=${value}`,
+        `ETCD_INITIAL_CLUSTER=${value}`,
+        `kind: Pod\nspec:\n  containers:\n  - command:\n    - etcd\n    - --data-dir=${value}`,
+      ].map(each => ({
+        name: 'etcd.conf',
+        runs: [],
+        certificates: [],
+        settings: { file: 'etcd.conf', kind: 'command', settings: [] } as const,
+        source: readSource('etcd.conf', each),
+      }));
+      return judgeSettings({ name: 'a', isNamed: true, ids: new Set(), runs: [], files }, files);
     },
   },
   { name: 'metrics', run: text => readMemberMetrics(Buffer.from(text), 0) },

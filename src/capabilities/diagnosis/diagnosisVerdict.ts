@@ -4,12 +4,13 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { hasCode } from '#core/base/errors';
 import type { Diagnosis } from '#core/diagnosis/diagnose';
-import { currentRun, type DiagnosedCluster } from '#core/diagnosis/diagnosedCluster';
+import { currentRun, type DiagnosedCluster, listPrintedEndpoints } from '#core/diagnosis/diagnosedCluster';
 import { second } from '#core/diagnosis/evidence';
 import type { Finding, RemarkId, SymptomId } from '#core/diagnosis/finding';
 import { maxMembers } from '#core/diagnosis/knownMember';
 import { areHashesCompared } from '#core/diagnosis/membership';
 import { countObservations } from '#core/health/histogram';
+import { isMajority } from '#core/health/memberState';
 import { millisecondsText, numberText } from '#report/messageText';
 import { goodIfSeen, type Verdict } from '#report/verdict';
 import { wordsOf } from './causeText';
@@ -85,6 +86,7 @@ export function decideVerdict(diagnosis: Diagnosis, { interruption }: RepairOffe
   const listGap = l10n.t('The member list could not be read, so members can be missing here.');
   const state = presentItems([
     quorumText(diagnosis) || undefined,
+    describeEndpoints(cluster),
     describeNewestData(diagnosis),
     lacksMemberList(cluster) && listGap,
   ]).join(' ');
@@ -223,6 +225,21 @@ function syncText({ files }: DiagnosedCluster): string | false {
     .map(syncs => (syncs.sum * second) / countObservations(syncs))
     .filter(Number.isFinite);
   return averages.length > 0 && l10n.t('A sync takes {0} on average.', millisecondsText(Math.max(...averages)));
+}
+
+/** Returns what the output of `etcdctl endpoint health` shows, unless newer evidence can contradict it. */
+function describeEndpoints(cluster: DiagnosedCluster): string | false {
+  const endpoints = listPrintedEndpoints(cluster);
+  const total = endpoints.length;
+  const healthy = endpoints.filter(({ state }) => state === 'healthy').length;
+  if (healthy === 0 || cluster.quorum !== 'kept' || cluster.main) {
+    return false;
+  }
+  const isLastMajority = healthy < total && isMajority(healthy, total) && !isMajority(healthy - 1, total);
+  return presentItems([
+    l10n.t('The cluster works. Healthy endpoints: {0} of {1}.', numberText(healthy), numberText(total)),
+    isLastMajority && l10n.t('If these endpoints are all voting members, one more failure stops the cluster.'),
+  ]).join(' ');
 }
 
 function quorumText({ cluster, states }: Diagnosis): string {

@@ -16,14 +16,14 @@ interface ProblemText {
 interface ProblemWords {
   readonly name: string;
   readonly detail: string;
-  /** "etcd", with the releases unless all have the problem. */
+  /** "etcd", or "this release of etcd" if the release is known. */
   readonly etcd: string;
   readonly problem: SettingProblem;
 }
 
-/** Returns such as "3.6 and 3.7". */
+/** Returns such as "3.5, 3.6 and 3.7". British English has no comma before "and", like our other lists. */
 export function minorsText(minors: readonly number[]): string {
-  return new Intl.ListFormat(textLanguage).format(minors.map(minor => `3.${minor}`));
+  return new Intl.ListFormat(textLanguage === 'en' ? 'en-GB' : textLanguage).format(minors.map(minor => `3.${minor}`));
 }
 
 function typeText(type: string): string {
@@ -213,9 +213,9 @@ const problemTexts: Readonly<Record<SettingProblemId, (words: ProblemWords) => P
   }),
 };
 
-export function describeProblem(problem: SettingProblem): ProblemText {
+function describeProblem(problem: SettingProblem): ProblemText {
   const { name, detail = '', minors, isOfAllReleases } = problem;
-  const etcd = isOfAllReleases && minors.length > 1 ? 'etcd' : `etcd ${minorsText(minors)}`;
+  const etcd = isOfAllReleases && minors.length === 1 ? l10n.t('this release of etcd') : 'etcd';
   return problemTexts[problem.id]({ name: name && nameText(name), detail: nameText(detail), etcd, problem });
 }
 
@@ -246,7 +246,8 @@ export function settingText({ names, problem }: Words): { readonly title: string
   }
   const { fact, remedy } = describeProblem(problem);
   if (problem.effect === 'ignored') {
-    return { title: `${names}: ${fact}`, advice: remedy };
+    const member = problem.isOfAllReleases ? names : l10n.t('{0}, with etcd {1}', names, minorsText(problem.minors));
+    return { title: `${member}: ${fact}`, advice: remedy };
   }
   const title =
     problem.isOfAllReleases && problem.effect === 'refused'

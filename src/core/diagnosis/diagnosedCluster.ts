@@ -1,7 +1,9 @@
 /** What follows from all members together: who reaches whom, who is down, and whether there is a quorum. */
 import { hasCode } from '../base/errors';
+import { addressOf } from '../nodes/urlParts';
 import type { Evidence } from './evidence';
 import { isAfter, latestOf, minute, second } from './evidence';
+import type { PastedOutput } from './internal/files/pastedOutput';
 import type { Report } from './internal/logs/currentLines';
 import type { ReadFile } from './internal/readDiagnostics';
 import type { KnownMember } from './knownMember';
@@ -70,6 +72,12 @@ export function currentRun({ runs }: KnownMember): MemberRun | undefined {
 /** Returns true if a line is among the last of its run. */
 export function isRecent(run: MemberRun, { time }: Evidence, span = minute): boolean {
   return time === 0 || run.to - time <= span;
+}
+
+/** Returns what etcdctl has printed about each endpoint. If a command was repeated, its last output counts. */
+export function listPrintedEndpoints({ files }: Pick<DiagnosedCluster, 'files'>): PastedOutput['endpoints'] {
+  const rows = files.flatMap(({ output }) => output?.endpoints ?? []);
+  return [...new Map(rows.map(row => [addressOf(row.address), row])).values()];
 }
 
 export function memberWithId({ members }: Pick<DiagnosedCluster, 'members'>, id: string): KnownMember | undefined {

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { get as getPlain } from 'node:http';
 import { get as getSecure } from 'node:https';
 import { join } from 'node:path';
+import { presentItems } from '#core/base/collections';
 import type { Diagnosis } from '#core/diagnosis/diagnose';
+import { flagRows, keyRows } from '#core/diagnosis/internal/settings/etcdSettings.generated';
+import { flagTable, keyTable } from '#core/diagnosis/internal/settings/settingTables';
 import { etcdVersionUnderTest, findEtcd } from '#test/support/etcd/findEtcd';
 import { freePorts } from '#test/support/etcd/freePorts';
 import { startGuarded } from '#test/support/etcd/guardedProcess';
@@ -72,7 +76,7 @@ describe('the settings of a member, as Diagnose and a real etcd judge them @slow
         const alone = await diagnoseTexts(texts);
         // Without a release, the newest patch releases count. The 3.4 of Debian is older than these flags.
         const isOfLaterPatch = minor === 4 && /tls.m..?.version|client.http.urls/i.test(title);
-        const verdicts = [withRelease, ...(isOfLaterPatch ? [] : [alone])].map(each => saysRefused(each, minor));
+        const verdicts = presentItems([withRelease, !isOfLaterPatch && alone]).map(each => saysRefused(each, minor));
         if (verdicts.includes(refusal === undefined)) {
           misses.push(refusal ? `called faultless: ${title}\n${refusal}` : `wrongly refused: ${title}`);
         } else if (misspelled && !printDiagnosis(alone).includes(misspelled)) {
@@ -83,4 +87,34 @@ describe('the settings of a member, as Diagnose and a real etcd judge them @slow
       assert.ok(refused > 0 && refused < casesOfEachForm, 'etcd accepts some, and refuses some');
     });
   }
+});
+
+describe('the tables of settings @slow @newEtcd', () => {
+  const namesIn = (rows: string) => [...new Set(rows.split('\n').map(row => row.split(' ')[0] ?? ''))];
+
+  it('have exactly those flags and keys of all releases that a real etcd has', async function () {
+    this.timeout(180_000);
+    const { etcd, version } = await findEtcd(etcdVersionUnderTest());
+    const [, minor = 0, patch = 0] = version.split('.').map(Number);
+    const release = { minor, patch };
+    const run = (...words: readonly string[]) => spawnSync(etcd, words, { encoding: 'utf8', timeout: 20_000 }).stderr;
+    // `--version` and the heartbeat of 0 end etcd before it opens a port.
+    const hasFlag = (name: string) => !run('--version', `--${name}=1`).includes('flag provided but not defined');
+    const file = join(temporaryFolder(), 'etcd.json');
+    const hasKey = (name: string) => {
+      const [key = '', inner] = name.split('.');
+      const wrong = [[1]];
+      writeFileSync(file, JSON.stringify({ 'heartbeat-interval': 0, [key]: inner ? { [inner]: wrong } : wrong }));
+      return run(`--config-file=${file}`).includes('cannot unmarshal');
+    };
+    // The keys of the v2 proxy are read only after all others were accepted.
+    const keys = namesIn(keyRows).filter(name => !/^(?:proxy|fallback|discovery-fallback)/.test(name));
+    assert.deepEqual(
+      {
+        flags: namesIn(flagRows).filter(name => hasFlag(name) !== Boolean(flagTable.typeIn(release, name))),
+        keys: keys.filter(name => hasKey(name) !== Boolean(keyTable.typeIn(release, name))),
+      },
+      { flags: [], keys: [] },
+    );
+  });
 });

@@ -9,6 +9,7 @@ import {
   isRecent,
   isUnresponsive,
   lastBreak,
+  listPrintedEndpoints,
   memberWithId,
   proberInterval,
 } from '../diagnosedCluster';
@@ -44,21 +45,33 @@ export function assembleCluster(files: readonly ReadFile[], now: number): Diagno
     members.filter(member => runStates.get(member) === 'serving'),
   );
   const reports = judged.filter(({ isCurrent }) => isCurrent);
+  const clientErrors = reports.filter(({ kind }) => kind === 'clientFailed');
+  const quorum = judgeQuorum({ main, voters, runStates });
   return {
     members,
     files,
     now,
     end: Math.max(0, ...members.map(({ runs }) => runs.at(-1)?.to ?? 0)),
     failures,
-    clientErrors: reports.filter(({ kind }) => kind === 'clientFailed'),
+    clientErrors,
     reports,
     pastReports: judged.filter(({ isCurrent }) => !isCurrent),
     main,
     voters,
     runStates,
-    quorum: judgeQuorum({ main, voters, runStates }),
+    quorum: quorum === 'unknown' && showsHealthyEndpoint({ files, members, clientErrors }) ? 'kept' : quorum,
     settings: new Map(members.map(member => [member, judgeSettings(member, files)])),
   };
+}
+
+/**
+ * An endpoint is healthy only with a quorum. The output has no time, so it counts only without logs of members, and if
+ * it explains the errors of clients beside it.
+ */
+function showsHealthyEndpoint(cluster: Pick<DiagnosedCluster, 'files' | 'members' | 'clientErrors'>): boolean {
+  const states = listPrintedEndpoints(cluster).map(({ state }) => state);
+  const isAlone = cluster.members.every(({ runs, node, refusal }) => runs.length === 0 && !node && !refusal);
+  return isAlone && states.includes('healthy') && (states.includes('failed') || cluster.clientErrors.length === 0);
 }
 
 function judgeQuorum({

@@ -156,6 +156,17 @@ describe('Certificates, compared with etcdctl', () => {
         const own = client({}, middle);
         return compare({ certificate: joinCertificates([own, middle]), key: own.key }, connects);
       });
+      for (const [title, shape, expected] of [
+        ['is only for servers', { purposes: ['serverAuth'] }, /CA 'limited' in its chain does not include.*clientAuth/],
+        ['has expired', validDays(-20, -10), /CA 'limited' in its chain has expired/],
+        ['is no CA', { basicConstraints: { isAuthority: false } }, /'limited' in its chain may not sign/],
+      ] as const) {
+        it(`one whose intermediate CA ${title}`, () => {
+          const limited = issueCertificate({ ...authorityShape, commonName: 'limited', ...shape }, root);
+          const own = client({}, limited);
+          return compare({ certificate: joinCertificates([own, limited]), key: own.key }, fails(expected));
+        });
+      }
       it('one without its intermediate CA', () => compare(client({}, middle), fails(/'middle'.*intermediate/)));
       it('one whose intermediate CA is only in the CA file', async () => {
         const own = client({}, middle);

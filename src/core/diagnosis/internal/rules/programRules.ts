@@ -1,7 +1,6 @@
 /** What follows from the words of the programs around etcd. */
 
-import { addressOf } from '../../../nodes/urlParts';
-import { currentRun, type DiagnosedCluster, isRecent } from '../../diagnosedCluster';
+import { currentRun, type DiagnosedCluster, isRecent, listPrintedEndpoints } from '../../diagnosedCluster';
 import { type Evidence, isAfter, latestOf } from '../../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule, type SymptomId } from '../../finding';
 import type { KnownMember } from '../../knownMember';
@@ -116,10 +115,8 @@ export function findProgramSymptoms(cluster: DiagnosedCluster): readonly Finding
 }
 
 /** Returns the endpoints that fail beside others that do not. The client then works, so the fault is theirs. */
-function compareEndpoints({ files }: DiagnosedCluster): Finding<SymptomId> | undefined {
-  const rows = files.flatMap(({ output }) => output?.endpoints ?? []);
-  // If a command was repeated, its last output counts.
-  const endpoints = [...new Map(rows.map(row => [addressOf(row.address), row])).values()];
+function compareEndpoints(cluster: DiagnosedCluster): Finding<SymptomId> | undefined {
+  const endpoints = listPrintedEndpoints(cluster);
   const failed = endpoints.filter(({ state }) => state === 'failed');
   const working = endpoints.filter(({ state }) => state !== 'failed');
   if (failed.length === 0 || working.length === 0) {

@@ -100,7 +100,8 @@ export const sharedPorts: Check = given => {
 };
 
 function checkCertificate(given: GivenSettings, side: '' | 'peer-', names: readonly string[]): ReturnType<Check> {
-  const [certificate, key] = [`${side}cert-file`, `${side}key-file`];
+  const certificate = `${side}cert-file`;
+  const key = `${side}key-file`;
   const secure = given.values.get(names.find(name => listUrls(given, name)?.some(isSecure)) ?? '');
   const hasNone = [certificate, key, `${side}auto-tls`].every(name => isOff(given, name));
   // A member loads its peer certificate for its own calls, whatever its scheme.
@@ -190,8 +191,9 @@ function checkDefaultList(given: GivenSettings): ReturnType<Check> {
   }
   // etcd derives the list from the peer URLs only for a member that has a name.
   const peerUrls = given.values.get('initial-advertise-peer-urls');
-  const [own, usual] = [listUrls(given, 'initial-advertise-peer-urls'), parseMemberUrl('http://localhost:2380')];
-  const differs = effectiveValue(given, 'name', 'default') === 'default' && own && usual && !canBeSame(own, [usual]);
+  const own = listUrls(given, 'initial-advertise-peer-urls');
+  const usual = { scheme: 'http', host: 'localhost', port: '2380' };
+  const differs = effectiveValue(given, 'name', 'default') === 'default' && own && !canBeSame(own, [usual]);
   return [peerUrls && differs && refuse('requires', peerUrls, writtenName(given, 'initial-cluster'))];
 }
 

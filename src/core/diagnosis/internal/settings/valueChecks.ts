@@ -3,6 +3,7 @@
  * server/embed/config_logging.go).
  */
 
+import { presentItems } from '../../../base/collections';
 import type { GivenSettings } from './givenSettings';
 import { isGoDuration, parseGoBool, parseGoInteger } from './goValues';
 import {
@@ -49,7 +50,7 @@ export const otherChoices: Check = given => {
   const token = given.values.get('auth-token');
   return [
     ...checkChoices(given, {
-      'auto-compaction-mode': ['periodic', 'revision', ...(minor <= 5 ? [''] : [])],
+      'auto-compaction-mode': presentItems(['periodic', 'revision', minor <= 5 && '']),
       logger: minor === 4 ? ['capnslog', 'zap'] : ['zap'],
       'log-format': ['', 'json', 'console'],
       'tls-min-version': tlsVersions,
@@ -144,10 +145,7 @@ export const experiments: Check = given => {
   const { values, release } = given;
   const setting = values.get('feature-gates');
   const gates = new Map(listGates(given));
-  const [checkpoint, persist] = [
-    'experimental-enable-lease-checkpoint',
-    'experimental-enable-lease-checkpoint-persist',
-  ];
+  const checkpoint = 'experimental-enable-lease-checkpoint';
   const lacksCheckpoint =
     effectiveValue(given, 'feature-gates') !== undefined &&
     !(gates.get('LeaseCheckpoint') ?? gates.get('AllAlpha')) &&
@@ -160,7 +158,7 @@ export const experiments: Check = given => {
   });
   return [
     ...doubled,
-    lacksCheckpoint && refuseWithout(given, persist, checkpoint),
+    lacksCheckpoint && refuseWithout(given, `${checkpoint}-persist`, checkpoint),
     setting &&
       lacksCheckpoint &&
       gates.get('LeaseCheckpointPersist') &&
