@@ -5,6 +5,7 @@
 
 import { join } from 'node:path';
 import { presentItems } from '#core/base/collections';
+import { flagRows } from '#core/diagnosis/internal/settings/etcdSettings.generated';
 import type { SeededRandom } from './seededRandom';
 import type { Texts } from './troubleCases';
 
@@ -154,6 +155,16 @@ const setValue: Change = ({ settings }, random) => {
   settings.set(name, random.pick(choices.split(' ')));
 };
 
+/** All flags of all releases, except those that name an address or a file, or that change what kind of process it is. */
+const otherFlags = flagRows
+  .split('\n')
+  .map(row => row.split(' ')[0] ?? '')
+  .filter(name => !/urls|file$|dir$|discovery|tracing|proxy|log-output|mlock|^version|^initial-cluster$|\./.test(name));
+
+const setAnyFlag: Change = ({ settings }, random) => {
+  settings.set(random.pick(otherFlags), random.pick(['true', 'false', '0', '-1', '5000', '5s', '-5s', 'abc', '']));
+};
+
 const changeUrl: Change = ({ settings }, random) => {
   const name = random.pick(urlSettings);
   settings.set(name, random.pick(urlChanges)(settings.get(name) ?? ''));
@@ -184,7 +195,10 @@ const changeMembers: Change = (draft, random, { ports: [, peer, , second, third]
   draft.hasPeers = true;
 };
 
-const changeTls: Change = ({ settings }, random, { ports: [client, peer], certificateFile, keyFile }) => {
+const changeTls: Change = (draft, random, around) => {
+  const { form, settings } = draft;
+  const { certificateFile, keyFile } = around;
+  const [client, peer] = around.ports;
   const side = random.pick(['', 'peer-']);
   if (random.below(4) > 0 && side === '') {
     settings.set('listen-client-urls', at(client, 'https')).set('advertise-client-urls', at(client, 'https'));
@@ -196,6 +210,9 @@ const changeTls: Change = ({ settings }, random, { ports: [client, peer], certif
   const choices = [['cert-file', 'key-file'], ['cert-file'], ['key-file'], ['auto-tls'], []] as const;
   for (const name of random.pick(choices)) {
     settings.set(side + name, given[name]);
+  }
+  if (form !== 'file' && side !== '' && random.below(3) === 0) {
+    setAll('peer-cert-allowed-cn=server', 'peer-cert-allowed-hostname=localhost')(draft, random, around);
   }
 };
 
@@ -259,6 +276,7 @@ const combinations: readonly Change[] = [
   setAll('experimental-compaction-batch-limit=500', 'compaction-batch-limit=500'),
   setAll('experimental-enable-lease-checkpoint=true', 'experimental-enable-lease-checkpoint-persist=true'),
   setAll('enable-v2=true', 'v2-deprecation=write-only'),
+  setAll('auto-tls=true', 'self-signed-cert-validity=0'),
   setAll('logger=zap', 'log-outputs=stderr,stdout'),
   setAll('auto-compaction-mode=revision', 'auto-compaction-retention=1000'),
 ];
@@ -266,6 +284,7 @@ const combinations: readonly Change[] = [
 const changes: readonly Change[] = [
   () => undefined,
   ...[setValue, setValue, setValue, setValue, setValue, changeUrl, changeUrl, changeForm, changeForm],
+  ...[setAnyFlag, setAnyFlag, setAnyFlag],
   ...[misspell, changeMembers, changeTls, sharePort],
   (draft, random, around) => random.pick(combinations)(draft, random, around),
 ];

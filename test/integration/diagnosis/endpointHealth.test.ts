@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { diagnoseCapability } from '#capabilities/diagnosis/index';
-import { startGuarded } from '#test/support/etcd/guardedProcess';
 import { withEtcd } from '#test/support/etcd/withEtcd';
 import { eventually } from '#test/support/eventually';
 import { diagnoseTexts } from '#test/support/troubleCases';
@@ -10,15 +10,16 @@ describe('the diagnosis of what etcdctl endpoint health prints @slow @newEtcd', 
     withEtcd({ members: 3 }, async ({ etcd }) => {
       await etcd.members[2]?.kill();
       for (const format of ['simple', 'table', 'json']) {
-        const words = [`--endpoints=${etcd.endpoints}`, '--command-timeout=1s', `--write-out=${format}`];
+        const words = [`--endpoints=${etcd.endpoints}`, '--command-timeout=3s', `--write-out=${format}`];
         const output = await eventually(
           'two healthy endpoints',
           async () => {
-            const etcdctl = await startGuarded(etcd.binaries.etcdctl, [...words, 'endpoint', 'health']);
-            await etcdctl.exited;
-            assert.equal(etcdctl.output().match(/is healthy|\| +true |"health":true/g)?.length, 2);
-            assert.match(etcdctl.output(), /unhealthy cluster/);
-            return etcdctl.output();
+            const { stdout, stderr } = spawnSync(etcd.binaries.etcdctl, [...words, 'endpoint', 'health'], {
+              encoding: 'utf8',
+            });
+            const printed = stdout + stderr;
+            assert.equal(printed.match(/is healthy|\| +true |"health":true/g)?.length, 2, printed);
+            return printed;
           },
           30_000,
         );

@@ -109,7 +109,21 @@ function checkCertificate(given: GivenSettings, side: '' | 'peer-', names: reado
   const callsWithTls = side === 'peer-' && effectiveValue(given, 'initial-cluster')?.includes('https:') !== false;
   const isUnused = !callsWithTls && names.every(name => listUrls(given, name)?.some(isSecure) === false);
   const setting = findActive(given, certificate);
+  const automatic = findActive(given, `${side}auto-tls`);
+  const validity = given.values.get('self-signed-cert-validity');
+  const usesOwnCertificate = isLoaded && setting !== undefined;
   return [
+    usesOwnCertificate && refuseWithout(given, `${side}client-cert-file`, `${side}client-key-file`),
+    usesOwnCertificate && refuseWithout(given, `${side}client-key-file`, `${side}client-cert-file`),
+    side === 'peer-' &&
+      usesOwnCertificate &&
+      refuseBoth(findActive(given, 'peer-cert-allowed-cn'), findActive(given, 'peer-cert-allowed-hostname')),
+    // A configuration file replaces 0 with 1.
+    automatic &&
+      validity?.value === '0' &&
+      given.form !== 'file' &&
+      !setting &&
+      refuse('notPositive', validity, undefined, automatic),
     secure && hasNone && refuse('requires', secure, writtenName(given, certificate)),
     isLoaded && (refuseWithout(given, certificate, key) ?? refuseWithout(given, key, certificate)),
     setting &&
