@@ -155,11 +155,16 @@ const setValue: Change = ({ settings }, random) => {
   settings.set(name, random.pick(choices.split(' ')));
 };
 
-/** All flags of all releases, except those that name an address or a file, or that change what kind of process it is. */
+/** All flags of all releases, except those that name an address or a file, or with which it can run and never serve. */
 const otherFlags = flagRows
   .split('\n')
   .map(row => row.split(' ')[0] ?? '')
-  .filter(name => !/urls|file$|dir$|discovery|tracing|proxy|log-output|mlock|^version|^initial-cluster$|\./.test(name));
+  .filter(
+    name =>
+      !/urls|file$|dir$|discovery|tracing|proxy|log-output|mlock|request-bytes|^version|^initial-cluster$|\./.test(
+        name,
+      ),
+  );
 
 const setAnyFlag: Change = ({ settings }, random) => {
   settings.set(random.pick(otherFlags), random.pick(['true', 'false', '0', '-1', '5000', '5s', '-5s', 'abc', '']));

@@ -207,13 +207,16 @@ export const hostCauseTexts = {
     steps: inspect(() => ['iostat -x 1 10']),
     danger: l10n.t('Do not use --unsafe-no-fsync or a tmpfs: a crash then loses data. A restore does not help.'),
   }),
-  'expensive-reads': ({ quoted, subject }) => ({
+  'expensive-reads': ({ cluster, node, quoted, subject }) => ({
     title: subject
       ? l10n.t('A client repeatedly reads a large range: {0}', quoted)
       : l10n.t('A client repeatedly reads a large range'),
-    remedy: l10n.t(
-      'Make that client read in pages, or watch. If it is an API server, its audit log names the real client.',
-    ),
+    remedy:
+      showsKubernetes(cluster, node) || subject?.startsWith('/registry/')
+        ? l10n.t(
+            'Make that client read in pages, or watch. If it is an API server, its audit log names the real client.',
+          )
+        : l10n.t('Make that client read in pages, or watch.'),
     danger: l10n.t('Do not delete these keys blindly. A restore does not help.'),
   }),
   'clock-skew': () => ({

@@ -1,10 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '#core/base/shellQuoting';
+import { distributionOf } from '#core/nodes/distributions';
 import { stoppedManifestsFolder } from '#core/nodes/kubeadmLayout';
 import { startApiServer } from '#core/repair/abandonRepair';
 import { hasState, labelPeer } from '#core/repair/observedCluster';
 import type { RepairRefusal } from '#core/repair/repairRefusal';
 import { bytesText, shortened } from '#report/messageText';
+import { nameCommand } from '#report/nameCommand';
 import { missingKeysText } from '../../backups/restoreGuide/restoreGuideView';
 import { adviseOnCompetingData } from '../competingData';
 import { restorePlanCommand } from '../remedies';
@@ -187,9 +189,11 @@ export function describeRefusal(
           'All members serve, but the data of {0} cannot be compared: it has compacted to a different revision',
           names,
         ),
-        l10n.t(
-          'Run this again after the next compaction. Kubernetes makes one every 5 minutes, and etcdscope compact makes one now.',
-        ),
+        machines.some(({ node }) => !distributionOf(node).isPlainEtcd)
+          ? l10n.t(
+              'Run this again after the next compaction. Kubernetes makes one every 5 minutes, and etcdscope compact makes one now.',
+            )
+          : l10n.t('Run this again after the next compaction. {0} makes one now.', nameCommand('compact')),
       ];
     case 'unusableName':
       return [

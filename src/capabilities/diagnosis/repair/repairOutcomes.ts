@@ -118,6 +118,9 @@ function adviseOnJoining({ gone, guards, final }: RepairPlan): string | undefine
     return undefined;
   }
   const names = { names: listNames(gone.map(labelPeer)), host: shortened(node.host), command };
+  if (distributionOf(node).isPlainEtcd) {
+    return l10n.t('To add a machine in place of {names}, run this on {host}, and follow its output: {command}', names);
+  }
   return l10n.t(
     'To add a machine in place of {names}, first delete its Node from Kubernetes, if it has one. Then run this on {host}, and follow its output: {command}',
     names,

@@ -4,7 +4,7 @@ import { presentItems } from '../../../base/collections';
 import type { FoundProblem, SettingProblemId } from '../../settingProblem';
 import type { GivenSetting, GivenSettings } from './givenSettings';
 import { parseGoBool } from './goValues';
-import { keyForFlag, variableForFlag } from './settingTables';
+import { flagTable, keyForFlag, variableForFlag } from './settingTables';
 
 export type Check = (given: GivenSettings) => readonly (FoundProblem | false | undefined)[];
 
@@ -24,7 +24,8 @@ export function effectiveValue(
 /** Returns true if a setting is known to be empty or false. */
 export function isOff(given: GivenSettings, name: string): boolean {
   const value = effectiveValue(given, name);
-  return value === '' || (value !== undefined && parseGoBool(value) === false);
+  const isSwitch = flagTable.typeIn(given.release, name) === 'bool';
+  return value === '' || (isSwitch && parseGoBool(value ?? '') === false);
 }
 
 /** Returns a setting that is known to be neither empty nor false. */

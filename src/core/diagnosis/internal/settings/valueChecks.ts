@@ -179,7 +179,8 @@ const cipherSuites = new RegExp(
 );
 
 export const tlsVersionsAndCiphers: Check = given => {
-  const suites = findActive(given, 'cipher-suites');
+  // An empty flag is a list with one empty name.
+  const suites = given.form === 'file' ? findActive(given, 'cipher-suites') : given.values.get('cipher-suites');
   const unknown = suites?.value?.split(',').find(name => !cipherSuites.test(name));
   const [min, max] = ['tls-min-version', 'tls-max-version'].map(name => given.values.get(name));
   return [
