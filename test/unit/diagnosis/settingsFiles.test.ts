@@ -254,6 +254,7 @@ ETCDCTL_ENDPOINTS=https://127.0.0.1:2379
     },
     'a redacted file': { config: ofRancher.replaceAll('10.0.0.1', '<NODE_IP>') },
     'the settings of k3s itself': { 'config.yaml': 'data-dir: /data\ntoken: a\ncluster-init: true\ndebug: true\n' },
+    'the variables of a client': { 'calico.env': 'ETCD_ENDPOINTS=https://10.0.0.1:2379\nETCD_CA_CERT_FILE=/ca.crt\n' },
     'a template': { 'etcd.yml': 'name: {{ name }}\nlisten-client-urls: http://{{ address }}:2379\n' },
     'a paste': { 'paste.txt': `$ cat etcd.conf.yml\n${faultless}$ systemctl start etcd\n` },
   };

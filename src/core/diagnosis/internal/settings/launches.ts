@@ -48,10 +48,14 @@ export function listLaunches(sources: readonly SettingsSource[]): readonly Launc
   const ofUnits = unitGroups.flatMap(group => launchUnit(group, environments) ?? []);
   const withCommands = [...ofPods, ...ofUnits].map(launch => addConfiguration(launch, configurations));
   const isUnused = (source: SettingsSource) => !withCommands.some(launch => launch.sources.includes(source));
+  // Clients such as Calico have variables with the same prefix.
+  const ofMembers = environments.filter(({ variables }) =>
+    variables.some(({ name }) => /^ETCD_(?:NAME|DATA_DIR|LISTEN_\w+|INITIAL_\w+)$/.test(name)),
+  );
   const alone = { words: undefined, variables: [], problems: [], gaps: [] };
   return [
     ...withCommands.filter(({ words }) => !/^(?:gateway|grpc-proxy)$/.test(words?.[0]?.text ?? '')),
-    ...environments.filter(isUnused).map((source): Launch => {
+    ...ofMembers.filter(isUnused).map((source): Launch => {
       const gaps = [{ id: 'command', name: source.file } as const];
       return { ...alone, sources: [source], variables: source.variables, gaps };
     }),
