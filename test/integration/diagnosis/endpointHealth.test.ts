@@ -18,7 +18,7 @@ describe('the diagnosis of what etcdctl endpoint health prints @slow @newEtcd', 
               encoding: 'utf8',
             });
             const printed = stdout + stderr;
-            assert.equal(printed.match(/is healthy|\| +true |"health":true/g)?.length, 2, printed);
+            assert.equal(printed.match(/is healthy|[|│] +true |"health":true/g)?.length, 2, printed);
             return printed;
           },
           30_000,

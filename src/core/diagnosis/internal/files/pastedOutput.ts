@@ -55,6 +55,8 @@ const diskRow = /\s\d[\d.,]*\w? +\d[\d.,]*\w? +(\d{1,3})% +(\/\S*)$/;
 export function readPastedOutput(file: string, lines: ReadonlyMap<number, string>): PastedOutput | undefined {
   const short = [...lines]
     .filter(([, text]) => text.length < maxLine)
+    // Newer builds of etcdctl draw their tables with box characters.
+    .map(([line, text]) => [line, text.replaceAll('│', '|')] as const)
     // The JSON of etcdctl has all endpoints in one line.
     .flatMap(([line, text]) => text.split(/[[,](?=\{"endpoint":)/).map(part => [line, part] as const));
   const rows = <Row>(pattern: RegExp, rowOf: (cells: readonly string[], evidence: Evidence) => Row): Row[] =>
