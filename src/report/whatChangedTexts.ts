@@ -288,9 +288,16 @@ export function effectTexts(
 }
 
 /** Returns a sentence that counts the routine writes; none if there are no such writes. */
-export function routineTexts({ routine, routineKinds: { unread }, isDifference }: ChangeTimeline): readonly string[] {
+export function routineTexts({ routine, routineKinds, isDifference }: ChangeTimeline): readonly string[] {
+  const { unread, bookkeeping } = routineKinds;
+  const count = numberText(routine - unread);
+  // All other kinds exist only in Kubernetes.
+  const isBookkeeping = routine === bookkeeping + unread;
   return presentItems([
-    routine > 0 && l10n.t('Routine, such as Leases, Events and status: {0}.', numberText(routine - unread)),
+    routine > 0 &&
+      (isBookkeeping
+        ? l10n.t('Routine, such as writes that change nothing: {0}.', count)
+        : l10n.t('Routine, such as Leases, Events and status: {0}.', count)),
     routine > 0 &&
       isDifference &&
       l10n.t('An object that was deleted and restored unchanged between the two states also counts as routine.'),

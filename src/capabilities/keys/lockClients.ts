@@ -13,6 +13,7 @@ import { keyText } from '#core/keyspace/keyText';
 import { findLocks, isElectionLock, type Lock } from '#core/keyspace/locks';
 import { isSecretByName } from '#core/kubernetes/secretObjects';
 import { holdsCredential, namesSecret } from '#core/kubernetes/shownValue';
+import { type KubernetesPresence, withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { numberText, shortened } from '#report/messageText';
 import type { Source } from '../source';
 
@@ -70,10 +71,11 @@ export function positionText(place: number, isElection: boolean): string {
   return isElection ? l10n.t('is the leader') : l10n.t('holds the lock');
 }
 
-export function noLocksText(name: string): string {
-  return l10n.t(
-    "'{0}' has no locks of etcd's client libraries or of Vitess. Kubernetes uses Lease objects instead.",
-    name,
+export function noLocksText(name: string, hasKubernetes: KubernetesPresence): string {
+  return withKubernetesAdvice(
+    hasKubernetes,
+    l10n.t("'{0}' has no locks of etcd's client libraries or of Vitess.", name),
+    l10n.t('Kubernetes uses Lease objects instead.'),
   );
 }
 

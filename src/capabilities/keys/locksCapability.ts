@@ -5,9 +5,11 @@ import { keyText } from '#core/keyspace/keyText';
 import { currentRevision } from '#core/keyspace/readKey';
 import { buildTable } from '#report/buildTable';
 import { prefixFromInput } from '#report/keyInput';
+import type { KubernetesPresence } from '#report/kubernetesAdvice';
 import { durationText, numberText } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
 import { argument, type Capability, field, inputOf, jsonFormat } from '../capability';
+import { detectKubernetes } from '../detectKubernetes';
 import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { clientText, type LockClient, noLocksText, positionText, readClients, readLocks } from './lockClients';
@@ -30,6 +32,8 @@ interface QueuedClient {
 
 interface FoundLocks {
   readonly source: SourceFacts;
+  /** Only asked if there are no locks. */
+  readonly hasKubernetes: KubernetesPresence;
   readonly prefix: string;
   readonly count: number;
   /** True if the cluster has not returned the lease of a listed client. */
@@ -73,9 +77,13 @@ export const locksCapability: Capability<'keyspace', ShapeType<typeof input>, Fo
         remainingSeconds: client.lease?.remaining,
       };
     });
-    const revision = await currentRevision(source.reader, { signal });
+    const [revision, hasKubernetes] = await Promise.all([
+      currentRevision(source.reader, { signal }),
+      locks.length === 0 ? detectKubernetes(source) : undefined,
+    ]);
     return {
       source: sourceFacts(source, revision),
+      hasKubernetes,
       prefix,
       count: locks.length,
       lacksLeases: source.store !== undefined && items.some(({ remainingSeconds }) => remainingSeconds === undefined),
@@ -83,10 +91,10 @@ export const locksCapability: Capability<'keyspace', ShapeType<typeof input>, Fo
     };
   },
   report: locksView,
-  formats: [jsonFormat(l10n.t('the entries of a page'))],
+  formats: [jsonFormat(l10n.t('the entries of a page'), ({ hasKubernetes: _, ...found }) => found)],
 };
 
-function locksView({ source, prefix, count, lacksLeases, clients }: FoundLocks): ReportView {
+function locksView({ source, prefix, count, lacksLeases, clients, hasKubernetes }: FoundLocks): ReportView {
   const table = buildTable(clients.items, [
     { title: l10n.t('Name'), cell: ({ lock }) => [{ code: keyText(lock) }] },
     { title: l10n.t('Client'), cell: ({ name }) => name },
@@ -104,7 +112,7 @@ function locksView({ source, prefix, count, lacksLeases, clients }: FoundLocks):
       level: 'information',
       sentence:
         count === 0
-          ? noLocksText(prefix || source.name)
+          ? noLocksText(prefix || source.name, hasKubernetes)
           : headlineWithPage(l10n.t('Locks and elections: {0}', numberText(count)), clients, 'rows'),
       detail: lacksLeases ? l10n.t('Some leases could not be read, so their time left is unknown.') : '',
     },

@@ -84,6 +84,8 @@ export interface FreeSpacePlan extends Plan {
   readonly keptHistory?: number;
   /** The prefixes with the most data, largest first. */
   readonly largest: readonly ResourceFacts[];
+  /** Set if Kubernetes objects were found. If the keys could not be read, `largest` is empty. */
+  readonly hasKubernetes?: true;
   /** See {@link spaceConcern}. */
   readonly concern?: HealthCheck;
   /** If there are any, there are no steps. */
@@ -151,6 +153,7 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
     ...(hashCheck.evaluate(facts, defaultThresholds)?.status === 'critical' && { hasDifferentData: true as const }),
     ...(compactRevision > 0n && keptHistory !== undefined && { keptHistory }),
     largest,
+    ...(facts.kubernetes?.value && { hasKubernetes: true as const }),
     ...(concern && { concern }),
     obstacles,
   };

@@ -3,8 +3,10 @@ import * as l10n from '@vscode/l10n';
 import { throwIfAborted } from '#core/base/errors';
 import { count, type Shape, type ShapeType } from '#core/base/shape';
 import { startMeasuringLoad } from '#core/health/measureLoad';
+import type { KubernetesPresence } from '#report/kubernetesAdvice';
 import { numberTexts } from '#report/messageText';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
+import { detectKubernetes } from '../../detectKubernetes';
 import { type Load, loadOf, loadReport } from './loadView';
 
 const defaultSeconds = 5;
@@ -29,15 +31,24 @@ export const loadCapability: Capability<'cluster', ShapeType<typeof input>, Load
   needs: 'cluster',
   effect: 'reads',
   input,
-  run: async ({ configuration, store }, { seconds = defaultSeconds }, { signal, progress }) => {
+  run: async (source, { seconds = defaultSeconds }, { signal, progress }) => {
+    const { configuration, store } = source;
     throwIfAborted(signal);
+    // Nothing waits for this: on an overloaded cluster, the measurement matters more than the choice of advice.
+    let hasKubernetes: KubernetesPresence;
+    void detectKubernetes(source).then(answer => {
+      hasKubernetes = answer;
+    });
     const finish = await startMeasuringLoad(store, signal);
     for (let second = 1; second <= seconds; second++) {
       await sleep(1000, undefined, { signal }).catch(() => throwIfAborted(signal));
       progress?.(second / seconds);
     }
-    return loadOf(configuration, await finish());
+    const load = loadOf(configuration, await finish());
+    return { ...load, hasKubernetes };
   },
   report: loadReport,
-  formats: [jsonFormat(l10n.t('the counts of each member, method and key'))],
+  formats: [
+    jsonFormat(l10n.t('the counts of each member, method and key'), ({ hasKubernetes: _, ...counts }) => counts),
+  ],
 };

@@ -7,6 +7,7 @@ import { buildTable } from '#report/buildTable';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { problemText } from '#report/errors/problemText';
 import { shownKey } from '#report/keyInput';
+import { type KubernetesPresence, withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { bytesText, nameText, numberText, textLanguage } from '#report/messageText';
 import { quantityText } from '#report/quantityText';
 import { againAction, prose, type ReportSection, type ReportView } from '#report/reportView';
@@ -22,6 +23,7 @@ export interface Load {
   readonly written: WriteLoad | undefined;
   /** Sentences about what could not be measured. */
   readonly gaps: readonly string[];
+  readonly hasKubernetes?: KubernetesPresence;
 }
 
 export function loadOf(configuration: ConnectionConfiguration, { members, written, listProblem }: ClusterLoad): Load {
@@ -166,21 +168,24 @@ export function loadReport(load: Load): ReportView {
       gaps.length > 0 && { title: l10n.t('Not Measured'), items: gaps.map(gap => [gap]) },
       ...(members.length > 0 ? tablesOf(members) : []),
       written && keysOf(written),
-      {
-        title: l10n.t('Find the Client'),
-        items: [
-          l10n.t(
-            'The log of a member names the keys of slow requests (`apply request took too long`), and the address of the client (`request stats`).',
-          ),
-          l10n.t(
-            'In Kubernetes, the client is an API server. Its metrics name the resources that are listed, and its audit log names who sends the requests.',
-          ),
-        ].map(prose),
-        commands: [listRequestsCommand()],
-      },
+      clientSection(load),
     ]),
     actions: [{ id: againAction, label: l10n.t('Measure Again'), isRefresh: true }],
   };
+}
+
+function clientSection({ hasKubernetes }: Load): ReportSection {
+  const text = withKubernetesAdvice(
+    hasKubernetes,
+    l10n.t(
+      'The log of a member names the keys of slow requests (`apply request took too long`), and the address of the client (`request stats`).',
+    ),
+    l10n.t(
+      'In Kubernetes, the client is an API server. Its metrics name the resources that are listed, and its audit log names who sends the requests.',
+    ),
+  );
+  const commands = hasKubernetes === false ? [] : [listRequestsCommand()];
+  return { title: l10n.t('Find the Client'), text: prose(text), commands };
 }
 
 /** Returns the command that prints the most frequent LIST requests of an API server. */

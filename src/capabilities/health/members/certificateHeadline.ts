@@ -24,10 +24,10 @@ export function certificateHeadline(
   const consequence =
     server === undefined
       ? l10n.t(
-          'Members reject new connections with an expired certificate. Certificates that were issued together, such as those of the API server, often expire together.',
+          'Members reject new connections with an expired certificate. Certificates that were issued together often expire together.',
         )
       : l10n.t(
-          'Clients cannot open new connections to a member with an expired certificate; open connections still work. Renew it before you restart an API server or a member.',
+          'Clients cannot open new connections to a member with an expired certificate; open connections still work. Renew it before you restart a client or a member.',
         );
   return {
     level: 'bad',

@@ -1,11 +1,16 @@
 /** The parts that the Overviews of a cluster and of a file share. */
 
 import * as l10n from '@vscode/l10n';
+import type { KubernetesPresence } from '#report/kubernetesAdvice';
 import type { ReportAction, ReportFinding, ReportSection } from '#report/reportView';
 import type { JudgedTile } from './liveTiles';
 
-export function finderField(): ReportAction {
-  return { id: 'allTasks', label: l10n.t('Find an object, or say what you want to do: pod web, backup, undelete…') };
+export function finderField(hasKubernetes?: KubernetesPresence): ReportAction {
+  const label =
+    hasKubernetes === false
+      ? l10n.t('Find a key, or say what you want to do: config, backup, undelete…')
+      : l10n.t('Find an object, or say what you want to do: pod web, backup, undelete…');
+  return { id: 'allTasks', label };
 }
 
 /** Returns the tiles that have something to show, and one line of links for the subjects that nobody has checked. */

@@ -73,7 +73,7 @@ export function overviewView(known: OverviewKnowledge): ReportView<OverviewButto
       health && l10n.t('checked {0}', ageText(takenAtOf(health), now)),
     ]),
     ...(notice && { notice }),
-    finder: finderField(),
+    finder: finderField(health && storesKubernetes(health)),
     ...head,
     sections: [
       ...attentionSections(known, findings, tiles, head),

@@ -5,7 +5,6 @@ import type { Shape } from '#core/base/shape';
 import { advisoriesCheckedOn } from '#core/health/advisories';
 import { judgeClusterCondition } from '#core/health/clusterCondition';
 import { collectMembers } from '#core/health/collectMembers';
-import { findRegistries } from '#core/health/findRegistries';
 import { quotaConcern } from '#core/health/spaceConcern';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { readRangesInBatches } from '#core/keyspace/limitedReader';
@@ -17,6 +16,8 @@ import type { MemberRecords } from '#core/operations/memberRecords';
 import { textLanguage } from '#report/messageText';
 import { dateTimeText } from '#report/timeText';
 import { argument, type Capability, field, inputOf, jsonFormat, required } from '../../capability';
+import { detectKubernetes } from '../../detectKubernetes';
+import { knownRegistries } from '../../knownRegistries';
 import { type EtcdUpgradeButton, type EtcdUpgradeCheck, etcdUpgradeView } from './etcdUpgradeView';
 
 interface UpgradeInput {
@@ -41,15 +42,20 @@ export const etcdUpgradeCapability: Capability<'cluster', UpgradeInput, EtcdUpgr
       required(field.text(l10n.t('The minor release of etcd to change to, such as 3.6.'), minorRelease)),
     ),
   }),
-  run: async ({ configuration, store }, { release, files = [], records = [] }, { signal }) => {
+  run: async (source, { release, files = [], records = [] }, { signal }) => {
+    const { configuration, store, reader } = source;
     const facts = await collectMembers(store, { isBrief: true, signal });
     // Without a quorum, the keys cannot be read.
-    const pods = judgeClusterCondition(facts).outage
-      ? []
-      : await memberPods(store, (await findRegistries(store)).found);
+    const [pods, hasKubernetes] = judgeClusterCondition(facts).outage
+      ? [[], undefined]
+      : await Promise.all([
+          knownRegistries(reader).then(registries => memberPods(store, registries)),
+          detectKubernetes(source),
+        ]);
     const configurations = [...pods, ...files];
     return {
       configuration,
+      hasKubernetes,
       report: checkEtcdUpgrade(facts, { to: release, configurations, records }),
       time: dateTimeText(Date.now(), textLanguage),
       concern: quotaConcern(facts),

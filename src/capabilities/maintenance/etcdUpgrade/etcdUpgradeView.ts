@@ -8,6 +8,7 @@ import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { etcdctlCommand } from '#report/etcdctlCommand';
 import { counted } from '#report/foundObjects';
 import { frontEnd } from '#report/frontEnd';
+import { type KubernetesPresence, withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { nameText } from '#report/messageText';
 import { describeNodeStep } from '#report/nodeStepTexts';
 import {
@@ -32,6 +33,7 @@ export interface EtcdUpgradeCheck {
   /** What the health check says about a database that is almost full. */
   readonly concern?: HealthCheck | undefined;
   readonly configuration: ConnectionConfiguration;
+  readonly hasKubernetes?: KubernetesPresence;
   readonly report: EtcdUpgradeReport;
   /** The time of the check, for people. */
   readonly time: string;
@@ -49,7 +51,7 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView<EtcdUpgrade
   const { report, configuration, time, checkedOn } = check;
   const { from, to, isDowngrade, obstacles } = report;
   const findings = obstacles
-    .map(obstacle => obstacleFinding(obstacle, report))
+    .map(obstacle => obstacleFinding(obstacle, report, check.hasKubernetes))
     .sort((a, b) => levelRanks[a.level] - levelRanks[b.level]);
   const own = decideVerdict(check, findings);
   const hasSteps = !isFinished(report) && obstacles.every(({ id }) => id !== 'noTarget' && id !== 'unknownRelease');
@@ -160,13 +162,17 @@ function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection<EtcdU
   const texts = {
     flags: {
       title: l10n.t('The flags of the members'),
-      text: frontEnd.isTerminal
-        ? l10n.t(
-            'etcd does not start with a flag that it does not know. Compare the flags of each member with `etcd --help` of the new release. On kubeadm, they are in `/etc/kubernetes/manifests/etcd.yaml`.',
-          )
-        : l10n.t(
-            'etcd does not start with a flag that it does not know. Choose the manifest, unit file or configuration file of each member: on kubeadm, a copy of `/etc/kubernetes/manifests/etcd.yaml`.',
-          ),
+      text: withKubernetesAdvice(
+        check.hasKubernetes,
+        frontEnd.isTerminal
+          ? l10n.t(
+              'etcd does not start with a flag that it does not know. Compare the flags of each member with `etcd --help` of the new release.',
+            )
+          : l10n.t(
+              'etcd does not start with a flag that it does not know. Choose the file that has the flags of each member, such as its unit file or configuration file.',
+            ),
+        l10n.t('On kubeadm, they are in `/etc/kubernetes/manifests/etcd.yaml`.'),
+      ),
       commands: [],
       action: { id: 'checkFiles', label: l10n.t('Check Files…') },
     },

@@ -3,6 +3,7 @@ import { presentItems } from '#core/base/collections';
 import type { EtcdUpgradeReport, UpgradeObstacle } from '#core/operations/checkEtcdUpgrade';
 import type { RefusedFlag } from '#core/operations/etcdFlags';
 import { counted } from '#report/foundObjects';
+import { type KubernetesPresence, withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { nameText } from '#report/messageText';
 import { nameCommand } from '#report/nameCommand';
 import { type Prose, paragraph, prose, type ReportFinding } from '#report/reportView';
@@ -12,14 +13,20 @@ interface Texts {
   readonly level: Level;
   readonly title: string;
   readonly text: string;
+  readonly inKubernetes?: string;
   readonly items?: readonly Prose[];
   readonly action?: ReportFinding['action'];
 }
 
 /** Returns the finding for an obstacle. */
-export function obstacleFinding(obstacle: UpgradeObstacle, report: EtcdUpgradeReport): ReportFinding {
-  const { level, title, text, items = [], action } = textsOf(obstacle, report);
-  return { level, title, items, paragraphs: [paragraph(text)], commands: [], ...(action && { action }) };
+export function obstacleFinding(
+  obstacle: UpgradeObstacle,
+  report: EtcdUpgradeReport,
+  hasKubernetes?: KubernetesPresence,
+): ReportFinding {
+  const { level, title, text, inKubernetes, items = [], action } = textsOf(obstacle, report);
+  const paragraphs = [paragraph(withKubernetesAdvice(hasKubernetes, text, inKubernetes))];
+  return { level, title, items, paragraphs, commands: [], ...(action && { action }) };
 }
 
 function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgradeReport): Texts {
@@ -104,7 +111,8 @@ function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgra
       return {
         level: 'information',
         title: l10n.t('The cluster has a single member'),
-        text: l10n.t('It is down while the member restarts. The Kubernetes API server then does not respond.'),
+        text: l10n.t('It is down while the member restarts.'),
+        inKubernetes: l10n.t('In Kubernetes, the API server then does not respond.'),
       };
     case 'outdated':
       return {
@@ -129,8 +137,9 @@ function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgra
         level: 'warning',
         title: l10n.t('Do not install etcd 3.7.0 to 3.7.3'),
         text: l10n.t(
-          'They can fail to start on a member that comes from earlier releases, because of old records in its write-ahead log. 3.7.4 fixes this. Check which release your tools install: kubeadm 1.37 installs 3.7.0 by default.',
+          'They can fail to start on a member that comes from earlier releases, because of old records in its write-ahead log. 3.7.4 fixes this. Check which release your tools install.',
         ),
+        inKubernetes: l10n.t('For example, kubeadm 1.37 installs 3.7.0 by default.'),
       };
     case 'noSettings':
       return {

@@ -7,6 +7,7 @@ import type { PlanReport, StepReport } from '#core/operations/runPlan';
 import { buildTable } from '#report/buildTable';
 import type { PlainButton } from '#report/buttons';
 import { sharedEndpointText } from '#report/intermediaryText';
+import { withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { bytesText, millisecondsText, textLanguage } from '#report/messageText';
 import { nameCommand } from '#report/nameCommand';
 import { shareText } from '#report/quantityText';
@@ -444,8 +445,10 @@ function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
   const introduction = plan.steps.some(({ kind }) => kind === 'compact')
     ? l10n.t('These are current keys. Free space first: old revisions often take more.')
     : l10n.t('These are current keys.');
-  const advice = l10n.t(
-    'To delete keys that are not needed, use **Delete Prefix…**, which lists them first. Delete Kubernetes objects with `kubectl` as long as it works, because it respects their finalizers.',
+  const advice = withKubernetesAdvice(
+    plan.hasKubernetes === true,
+    l10n.t('To delete keys that are not needed, use **Delete Prefix…**, which lists them first.'),
+    l10n.t('Delete Kubernetes objects with `kubectl` as long as it works, because it respects their finalizers.'),
   );
   return plan.largest.length === 0 || isAlarmOnly(plan)
     ? []

@@ -132,16 +132,12 @@ function describeEnds(keys: readonly LinkedDeletion[]): readonly string[] {
 }
 
 /** Returns the next steps for a terminal or an agent. */
-function commandSections({ search, selection, rows, routine, before }: DeletedKeys): readonly ReportSection[] {
+function commandSections(result: DeletedKeys): readonly ReportSection[] {
+  const { search, selection, rows, routine, before } = result;
   const { source, sources } = search;
   const steps: string[] = [];
   if (routine > 0) {
-    steps.push(
-      l10n.t(
-        'Not listed, because controllers replace them or clean them up, or they are Events, Leases, or keys that can have gone with their leases: {0}.',
-        keysText(routine),
-      ),
-    );
+    steps.push(describeRoutine(result));
   }
   if (!selection.listsKeys && rows.length + routine > 0) {
     steps.push(l10n.t('To list each key with the revision of its last value, add {0}.', '--all'));
@@ -167,6 +163,15 @@ function commandSections({ search, selection, rows, routine, before }: DeletedKe
     sections.push(...beforeThisSections(source, before.files, [moment]));
   }
   return sections;
+}
+
+function describeRoutine({ routine, hasRoutineObjects }: DeletedKeys): string {
+  return hasRoutineObjects
+    ? l10n.t(
+        'Not listed, because controllers replace them or clean them up, or they are Events, Leases, or keys that can have gone with their leases: {0}.',
+        keysText(routine),
+      )
+    : l10n.t('Not listed, because they can have gone with their leases: {0}.', keysText(routine));
 }
 
 function describeSource(source: SearchedSource): Prose {
@@ -195,7 +200,9 @@ function copySection({ reach, command }: LogCopy, medium: Medium | undefined): R
     medium === 'tab'
       ? l10n.t('Open `member.tgz` with **Open Write-Ahead Log…**. Its deletions then appear on this page.')
       : l10n.t('Search again with `--from member.tgz`.'),
-    l10n.t('The copy contains every Secret that was written in that time. Delete it when you no longer need it.'),
+    l10n.t(
+      'The copy contains every value that was written in that time, including secrets. Delete it when you no longer need it.',
+    ),
   ];
   return {
     title: l10n.t('Copy the Write-Ahead Log'),

@@ -9,6 +9,7 @@ import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import { searchKeys } from '#core/keyspace/searchKeys';
 import { isShortLived } from '#core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { registryOfKey } from '#core/kubernetes/registryPath';
 import { collectPage, type Listed } from '../../listed';
 import { timesOfRevisions } from '../../revisionTimes';
 import { keyQuery } from '../../search/shared/keyQuery';
@@ -39,6 +40,8 @@ export interface SelectedDeletions {
   readonly listed: Listed<TimedRow>;
   /** The number of matching keys that have no row, because they are routine. */
   readonly routine: number;
+  /** True if Kubernetes objects are among those. */
+  readonly hasRoutineObjects?: boolean;
   /** Why the filter cannot match what the user means. */
   readonly hint?: string | undefined;
   /** Present if no deleted key matches the filter, but others do. */
@@ -86,12 +89,14 @@ export async function selectDeleted(
   const isListed = ({ isRoutine, keys }: DeletedRow) =>
     selection.hasRoutine || !isRoutine || (showsLeased && keys.every(({ end }) => end !== undefined));
   const rows = matching.filter(isListed);
+  const routine = matching.filter(row => !isListed(row)).flatMap(({ keys }) => keys);
   const page = await collectPage(rows, selection);
   return {
     selection,
     rows,
     listed: { ...page, items: options.skipsTimes ? page.items : await addTimes(search, page.items, options) },
-    routine: matching.reduce((sum, row) => sum + (isListed(row) ? 0 : row.keys.length), 0),
+    routine: routine.length,
+    hasRoutineObjects: routine.some(({ key }) => registryOfKey(key, search.etcdPrefixes) !== undefined),
     hint: noMatch?.reason,
     existing,
   };

@@ -32,6 +32,8 @@ export interface LogActivity {
   readonly lost: readonly LostKey[];
   /** The number of deleted Events, leases and other keys that expire. */
   readonly expired: number;
+  /** True if Kubernetes objects are among the deleted keys, also among those that expire. */
+  readonly hasObjects: boolean;
 }
 
 /** Returns what was deleted in a snapshot or a write-ahead log, and the times that it shows. Reads few values. */
@@ -56,6 +58,7 @@ export async function readLogActivity(
     known,
     lost,
     expired: deletions.length - lost.length,
+    hasObjects: deletions.some(({ key }) => describeRegistryKey(key, file.etcdPrefixes) !== undefined),
   };
 }
 

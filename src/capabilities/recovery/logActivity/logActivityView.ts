@@ -81,7 +81,7 @@ function groupName({ namespace, what }: LostKey): string {
 
 /** Returns the report: all deletions, each with the revision before it. */
 export function logActivityView(content: LogActivityContent): ReportView {
-  const { lost, known, expired, hasEstimates } = content.timeline;
+  const { lost, known, expired, hasEstimates, hasObjects } = content.timeline;
   const groups = groupsOf(lost);
   const requestOf = (keys: readonly LostKey[]) =>
     content.requests?.find(request => keys.some(({ key }) => equalBytes(key, request.key)));
@@ -102,7 +102,10 @@ export function logActivityView(content: LogActivityContent): ReportView {
     title: l10n.t('Deleted and Not Created Again'),
     text: groups.length > rows.length ? [l10n.t('The largest {shown} of {count}:', counts)] : [],
     table: buildTable(rows, [
-      { title: l10n.t('Namespace or directory'), cell: ({ name }) => [{ code: name }] },
+      {
+        title: hasObjects ? l10n.t('Namespace or directory') : l10n.t('Directory'),
+        cell: ({ name }) => [{ code: name }],
+      },
       { title: l10n.t('Keys'), cell: ({ keys }) => numberText(keys.length), isNumber: true },
       {
         title: l10n.t('Revision before'),
@@ -110,7 +113,7 @@ export function logActivityView(content: LogActivityContent): ReportView {
         isNumber: true,
       },
       { title: l10n.t('Time'), cell: ({ sorted }) => utcSpanText(timeOf(sorted, known)), isDetail: true },
-      { title: l10n.t('What'), cell: ({ keys }) => contentsOf(keys) },
+      { title: l10n.t('What'), cell: ({ keys }) => contentsOf(keys), isShown: hasObjects },
     ]),
   };
   const namespaces = groups.flatMap(({ keys }) => (keys.some(({ isNamespace }) => isNamespace) ? [keys] : []));
@@ -143,13 +146,7 @@ export function logActivityView(content: LogActivityContent): ReportView {
   const who = requested.length > 0 ? [l10n.t('Only the audit log of the API server records by whom.')] : [];
   const verdict = decideVerdict(content);
   const notice = [content.unconfirmed?.text, content.estimates].filter(Boolean).join(' ');
-  const omitted = presentItems([
-    expired > 0 &&
-      l10n.t('Deleted Events, Leases and locks, and keys that can have gone with their leases: {count}.', {
-        count: numberText(expired),
-      }),
-    ...content.limits,
-  ]);
+  const omitted = presentItems([expired > 0 && describeExpired(content.timeline), ...content.limits]);
   const [from = '', to = ''] = [content.timeline.from, content.timeline.to].map(each =>
     revisionText(each, hasEstimates),
   );
@@ -172,6 +169,13 @@ export function logActivityView(content: LogActivityContent): ReportView {
     ]),
     actions: [],
   };
+}
+
+function describeExpired({ expired, hasObjects }: LogActivity): string {
+  const count = numberText(expired);
+  return hasObjects
+    ? l10n.t('Deleted Events, Leases and locks, and keys that can have gone with their leases: {count}.', { count })
+    : l10n.t('Deleted locks, and keys that can have gone with their leases: {count}.', { count });
 }
 
 function decideVerdict({

@@ -28,7 +28,7 @@ export function inputTexts(): ErrorTexts<'input'> {
         }
         return oldest === undefined
           ? l10n.t(
-              'The revision of {0} is unknown: etcd stores no times, and there are no Leases of Kubernetes that show them. Give a revision.',
+              'The revision of {0} is unknown: etcd stores no times, and no key of this cluster shows them. Give a revision.',
               time,
             )
           : l10n.t(

@@ -3,6 +3,7 @@ import type { UnusableAddress } from '#core/etcd/advertisedAddress';
 import type { MemberFinding } from '#core/health/checkResult';
 import type { CheckMeasures, CheckOf } from '#core/health/healthReport';
 import { proxyReadsText } from '#report/intermediaryText';
+import { withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { adviseOnDefragmenting, describeUnavailable } from '#report/memberStateText';
 import { firstNames, nameText, numberText, numberTexts } from '#report/messageText';
 import {
@@ -48,8 +49,9 @@ export function availabilityTexts() {
           ? l10n.t('All reachable members pass the liveness check')
           : l10n.t('{ok} of {asked} members pass the liveness check', numberTexts({ ok, asked })),
       why: l10n.t(
-        '`/livez` fails if a member cannot read its own data. A supervisor such as the kubelet then restarts it.',
+        '`/livez` fails if a member cannot read its own data. A supervisor that checks it then restarts the member.',
       ),
+      whyInKubernetes: l10n.t('In Kubernetes, that is the kubelet.'),
       advice: () => ({
         text: l10n.t(
           'Search the log of the member for the failed checks listed here. If its disk is full or slow, fix that first.',
@@ -160,8 +162,9 @@ export function availabilityTexts() {
     quorum: {
       name: l10n.t('Quorum'),
       found: quorumText,
-      why: l10n.t(
-        'Without a quorum, etcd blocks all writes and linearizable reads. In Kubernetes, running pods keep running, but nothing is scheduled, changed or repaired.',
+      why: l10n.t('Without a quorum, etcd blocks all writes and linearizable reads.'),
+      whyInKubernetes: l10n.t(
+        'In Kubernetes, running pods keep running, but nothing is scheduled, changed or repaired.',
       ),
       advice: ({ status, measured }, cluster) => ({
         ...(isQuorumLost(measured) && {
@@ -218,8 +221,9 @@ export function availabilityTexts() {
           : l10n.t('{0} was added as a voting member and has never started', name);
       },
       why: l10n.t(
-        'Even if it never starts, a voting member counts towards the quorum. A learner does not, but it prevents other members from joining as learners, as kubeadm, k3s and RKE2 do.',
+        'Even if it never starts, a voting member counts towards the quorum. A learner does not, but it prevents other members from joining as learners.',
       ),
+      whyInKubernetes: l10n.t('With kubeadm, k3s and RKE2, every new member joins as a learner.'),
       advice: (check, { etcdctl, hasQuorum }) => ({
         text: adviseOnUnstarted(check.measured, hasQuorum),
         commands: hasQuorum ? failing(check).map(({ memberId }) => etcdctl(['member', 'remove', memberId])) : [],
@@ -257,7 +261,7 @@ export function availabilityTexts() {
       why: l10n.t(
         'All started members were found at other addresses. Such an endpoint is usually that of a member that was replaced or removed. If it gave no answer in time, check your network first.',
       ),
-      advice: ({ measured }) => ({ text: adviseOnUnusedEndpoints(measured) }),
+      advice: ({ measured }, cluster) => ({ text: adviseOnUnusedEndpoints(measured, cluster) }),
       usualRemedies: ['editConnection'],
       alerts: {},
     },
@@ -462,7 +466,10 @@ function describeUnhealthyCount(unhealthy: number, members: number): string {
   }
 }
 
-function adviseOnUnusedEndpoints(measured: CheckMeasures['unusedEndpoints'] | undefined): string {
+function adviseOnUnusedEndpoints(
+  measured: CheckMeasures['unusedEndpoints'] | undefined,
+  { hasKubernetes }: Cluster,
+): string {
   if (measured?.hasUnstarted) {
     return l10n.t(
       'It can also be the endpoint of the member that was added and has not joined yet. Solve that first, and remove the endpoint only if this finding remains.',
@@ -471,9 +478,14 @@ function adviseOnUnusedEndpoints(measured: CheckMeasures['unusedEndpoints'] | un
   if (measured?.hosts) {
     return unusedHostAdvice();
   }
-  return `${l10n.t(
-    'Remove the endpoint from this connection, and add that of the new member if there is one. Do the same for other clients, such as `--etcd-servers` of the API servers.',
-  )} ${l10n.t(
+  const removal = withKubernetesAdvice(
+    hasKubernetes,
+    l10n.t(
+      'Remove the endpoint from this connection, and add that of the new member if there is one. Do the same for other clients.',
+    ),
+    l10n.t('In Kubernetes, change `--etcd-servers` of the API servers.'),
+  );
+  return `${removal} ${l10n.t(
     'If its member was removed and is meant to return, keep the endpoint: empty its data directory, add it again with **Add Member…**, and start it with `--initial-cluster-state=existing`.',
   )}`;
 }

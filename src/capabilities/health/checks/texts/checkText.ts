@@ -1,5 +1,6 @@
 import type { CheckStatus, MemberFinding } from '#core/health/checkResult';
 import type { CheckId, CheckMeasures, CheckOf } from '#core/health/healthReport';
+import type { KubernetesPresence } from '#report/kubernetesAdvice';
 
 /** A command that a finding offers as a button. */
 export type AdviceAction =
@@ -41,8 +42,7 @@ export interface Cluster {
   readonly outvoted: readonly string[];
   /** Returns a command of etcdscope that reaches each node through ssh. */
   readonly onNodes: (command: 'diagnose' | 'repair', args?: readonly string[]) => string;
-  /** True if the cluster stores Kubernetes objects; undefined if unknown. */
-  readonly hasKubernetes: boolean | undefined;
+  readonly hasKubernetes: KubernetesPresence;
   readonly isKine: boolean;
   /** True if all reachable members were reached with TLS. */
   readonly hasTls: boolean;
@@ -91,6 +91,8 @@ export interface CheckText<Id extends CheckId> {
   readonly allowance?: (amount: string) => string;
   /** Why the check matters, as Markdown without text from the cluster. */
   readonly why: string;
+  /** Follows `why` unless the cluster is known to have no Kubernetes. It names that condition. */
+  readonly whyInKubernetes?: string;
   readonly advice: (check: CheckOf<Id>, cluster: Cluster) => Advice;
   /** The buttons that usually remove the cause, in the order of their use. */
   readonly usualRemedies: readonly AdviceAction[];

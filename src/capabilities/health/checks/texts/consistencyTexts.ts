@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { isPrerelease } from '#core/health/etcdReleases';
+import { withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { describeCorruptAlarm, describeOutvoted } from '#report/memberStateText';
 import { nameText, numberText } from '#report/messageText';
 import type { Advice, CheckTexts, Cluster } from './checkText';
@@ -133,11 +134,13 @@ export function consistencyTexts() {
           : l10n.t('etcd {versions} is no longer maintained', { versions: listed });
       },
       why: l10n.t('Only the newest minor releases of etcd get fixes. Older ones keep their bugs and vulnerabilities.'),
-      advice: ({ measured }) => ({
+      advice: ({ measured }, { hasKubernetes }) => ({
         text: measured?.unlisted?.some(isPrerelease)
           ? l10n.t('A pre-release gets no fixes, and can lack those that older releases have. Use it only for tests.')
-          : l10n.t(
-              'Upgrade one minor release at a time, and take a snapshot before each upgrade. If etcd is part of a Kubernetes distribution, upgrade the distribution.',
+          : withKubernetesAdvice(
+              hasKubernetes,
+              l10n.t('Upgrade one minor release at a time, and take a snapshot before each upgrade.'),
+              l10n.t('If etcd is part of a Kubernetes distribution, upgrade the distribution.'),
             ),
       }),
       usualRemedies: [],

@@ -10,7 +10,7 @@ export function kineTexts() {
     kineReads: {
       name: l10n.t('Read latency of kine'),
       found: ({ worst }) => l10n.t('kine answers a read in {0}', millisecondsText(worst)),
-      why: l10n.t('This is how long clients such as the API server wait.'),
+      why: l10n.t('This is how long clients wait.'),
       advice: (_check, { statusOf }) =>
         isProblemStatus(statusOf('compaction'))
           ? kineCompactionAdvice()

@@ -28,7 +28,7 @@ export function latencyTexts() {
             }
           : {
               text: l10n.t(
-                'The round trip from this machine is not included, but an unsteady link can add to it. Compare with the result on a control-plane machine. If it is slow there too, check the leader first:',
+                'The round trip from this machine is not included, but an unsteady link can add to it. Compare with the result on a machine that runs etcd. If it is slow there too, check the leader first:',
               ),
               commands: [etcdctl(['endpoint', 'health', '--cluster', '-w', 'table'])],
             },
@@ -44,7 +44,7 @@ export function latencyTexts() {
       ),
       advice: () => ({
         text: l10n.t(
-          'Keep the members in one region. Check for a saturated link, and prioritize traffic on the peer port. If the distance is intended, adjust `--heartbeat-interval` and `--election-timeout`.',
+          'Keep the members in one region. Check for a saturated link, and prioritize traffic on the peer port. A member that hangs or lacks CPU also answers late. If the distance is intended, adjust `--heartbeat-interval` and `--election-timeout`.',
         ),
       }),
       usualRemedies: [],
@@ -53,7 +53,7 @@ export function latencyTexts() {
     requestLatency: {
       name: l10n.t('Request latency'),
       found: ({ worst }) => l10n.t('A request takes {time} (p99)', { time: millisecondsText(worst) }),
-      why: l10n.t('This is how long clients such as the API server wait.'),
+      why: l10n.t('This is how long clients wait.'),
       advice: (_check, cluster) => ({
         text: slownessAdvice(
           cluster,

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckMeasures } from '#core/health/healthReport';
+import { withKubernetesAdvice } from '#report/kubernetesAdvice';
 import type { CheckTexts } from './checkText';
 import { quantityText } from './measureText';
 
@@ -23,9 +24,13 @@ export function portTexts() {
       why: l10n.t(
         'Open connections between members keep working, so the failure shows only when one of them restarts.',
       ),
-      advice: () => ({
-        text: l10n.t(
-          'Before you restart any member, replace `--peer-cert-file` and its key with a valid certificate that has the host of the peer URL. With kubeadm, `kubeadm certs renew etcd-peer` renews it with the same names.',
+      advice: (_check, { hasKubernetes }) => ({
+        text: withKubernetesAdvice(
+          hasKubernetes,
+          l10n.t(
+            'Before you restart any member, replace `--peer-cert-file` and its key with a valid certificate that has the host of the peer URL.',
+          ),
+          l10n.t('With kubeadm, `kubeadm certs renew etcd-peer` renews it with the same names.'),
         ),
       }),
       usualRemedies: [],
@@ -46,7 +51,8 @@ export function portTexts() {
           ),
         })[state],
       items: ({ state, names }) => (state === 'works' ? [] : names.map(name => ({ name }))),
-      why: l10n.t('Clients without gRPC, such as Patroni and APISIX, depend on it. Kubernetes and etcdctl do not.'),
+      why: l10n.t('Clients without gRPC, such as Patroni and APISIX, depend on it. etcdctl does not.'),
+      whyInKubernetes: l10n.t('Kubernetes does not use it either.'),
       advice: ({ measured }, { hasTls }) => ({ text: adviseOnGateway(measured, hasTls) }),
       usualRemedies: [],
       alerts: {},

@@ -7,6 +7,7 @@ import { pathText } from '#core/kubernetes/json';
 import { clearStatusCommand } from '#core/kubernetes/kubectlCommands';
 import { patient } from '#report/etcdctlCommand';
 import { atLimitAdvice } from '#report/foundObjects';
+import { withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { bytesText, durationText, numberText, shortened } from '#report/messageText';
 import type { CheckItem, CheckTexts, Cluster } from './checkText';
 import { kineCompactionAdvice } from './kineTexts';
@@ -113,8 +114,14 @@ export function spaceTexts() {
                 ? l10n.t(
                     'The API server compacts every five minutes. Check that it is running, and that it does not have `--etcd-compaction-interval=0`. Until then, compact manually.',
                   )
-                : l10n.t(
-                    'Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member. Until then, compact manually.',
+                : withKubernetesAdvice(
+                    cluster.hasKubernetes,
+                    l10n.t(
+                      'Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member. Until then, compact manually.',
+                    ),
+                    l10n.t(
+                      'In Kubernetes, the API server compacts every five minutes instead: check that it is running, and that it does not have `--etcd-compaction-interval=0`.',
+                    ),
                   ),
               commands: compact(cluster),
             },
@@ -186,11 +193,15 @@ export function spaceTexts() {
       why: l10n.t(
         'By default, etcd rejects requests larger than 1.5 MiB. Each change of a large value sends all of it to every member and every watcher.',
       ),
-      advice: ({ measured }) => ({
+      advice: ({ measured }, { hasKubernetes }) => ({
         text: measured?.objects.some(({ largestField }) => largestField)
           ? atLimitAdvice()
-          : l10n.t(
-              'Split the value, or store it elsewhere. In Kubernetes, these are usually ConfigMaps, Secrets of Helm releases, and custom resources with a long history.',
+          : withKubernetesAdvice(
+              hasKubernetes,
+              l10n.t('Split the value, or store it elsewhere.'),
+              l10n.t(
+                'In Kubernetes, these are usually ConfigMaps, Secrets of Helm releases, and custom resources with a long history.',
+              ),
             ),
         commands: (measured?.objects ?? []).flatMap(
           ({ key, largestField }) => (largestField && clearStatusCommand(bytesFromText(key), largestField.path)) ?? [],
