@@ -31,7 +31,8 @@ export function shareText(share: number, language: string): string {
 }
 
 function bytesText(bytes: number, language: string): string {
-  let value = bytes;
+  // An estimate or an average can have a fraction of a byte.
+  let value = Math.round(bytes);
   let step = 0;
   while (value >= 1024 && step < byteUnits.length - 1) {
     value /= 1024;

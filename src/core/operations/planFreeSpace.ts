@@ -6,6 +6,7 @@ import { type MemberSpace, memberSpaceOf } from '../health/memberSpace';
 import { classifyAbsence, hasSharedEndpoint } from '../health/quorum';
 import { spaceConcern } from '../health/spaceConcern';
 import { defaultThresholds } from '../health/thresholds';
+import { estimateKeyPages, minDatabaseSize, roundToPages } from './databaseSize';
 import { type Plan, type PlanMember, type PlanStep, roomyQuotaUse } from './plan';
 
 /** How far {@link planFreeSpace} compacts, and which quota it assumes. */
@@ -72,7 +73,7 @@ export interface FreeSpacePlan extends Plan {
   readonly cause: SpaceCause;
   readonly space: readonly SpaceForecast[];
   /**
-   * An estimate of the bytes that the keys and their current values take; absent if it is unknown before the
+   * An estimate of the bytes of a database with only the keys and their current values; absent if it is unknown before the
    * compaction.
    */
   readonly liveBytes?: number;
@@ -100,17 +101,6 @@ const minReclaimableShare = 0.1;
  * start anew.
  */
 const recentHistory = 10 * 60 * 1000;
-
-/**
- * Bytes that etcd stores for each key besides the key and its value: revisions, version, lease, and the record's own
- * header.
- */
-const bytesPerKey = 70;
-/**
- * How full the pages of a database are after a defragmentation (etcd-io/etcd, server/storage/backend/backend.go,
- * defragdb).
- */
-const pageFill = 0.9;
 
 const maxLargest = 5;
 
@@ -272,20 +262,25 @@ function compactRevisionOf(
  */
 function liveBytesOf({ kubernetes, otherPrefixes, valueSizes, members }: HealthFacts): number | undefined {
   const { bytes, count: keys = 0 } = valueSizes?.value ?? {};
-  if (bytes !== undefined) {
-    return (bytes + keys * bytesPerKey) / pageFill;
-  }
   const parts = [...(kubernetes?.value?.resources ?? []), ...(otherPrefixes?.value ?? [])];
+  if (bytes !== undefined) {
+    // The average of all keys would hide that most are small and a few are large. Those of one part are more alike.
+    const groups = parts.length > 0 ? parts : [{ count: keys, estimatedBytes: bytes }];
+    const padding = groups.reduce(
+      (sum, { count, estimatedBytes }) => sum + estimateKeyPages(count, estimatedBytes) - estimatedBytes,
+      0,
+    );
+    return minDatabaseSize + bytes + padding;
+  }
   const isWhole =
     otherPrefixes?.value &&
     !kubernetes?.problem &&
     kubernetes?.value?.isComplete !== false &&
     !parts.some(({ isAtLeast }) => isAtLeast);
-  const live =
-    parts.reduce((sum, { count, estimatedBytes }) => sum + estimatedBytes + count * bytesPerKey, 0) / pageFill;
+  const live = parts.reduce((sum, { count, estimatedBytes }) => sum + estimateKeyPages(count, estimatedBytes), 0);
   // More than there is.
   const isTooMuch = live > Math.max(...members.map(member => memberSpaceOf(member).inUse ?? 0));
-  return isWhole && !isTooMuch ? live : undefined;
+  return isWhole && !isTooMuch ? minDatabaseSize + live : undefined;
 }
 
 /** Returns the share of the old revisions that a compaction keeps, as if all of them had the same size. */
@@ -310,7 +305,7 @@ function forecast(
   }
   const quota = quotaOf(found, options);
   const live = Math.min(inUse, liveBytes ?? inUse);
-  const sizeAfter = live + (inUse - live) * kept;
+  const sizeAfter = Math.min(size, roundToPages(live + (inUse - live) * kept));
   return [{ member: member.id, ...(quota !== undefined && { quota }), size, inUse, sizeAfter }];
 }
 

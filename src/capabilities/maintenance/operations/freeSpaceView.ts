@@ -66,11 +66,7 @@ function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
   const freed = plan.space.reduce((sum, { size, sizeAfter }) => sum + size - sizeAfter, 0);
   const amount = bytesText(freed);
   if (isFull) {
-    const frees =
-      plan.space.length === 1
-        ? l10n.t('The plan frees about {amount}.', { amount })
-        : l10n.t('The plan frees about {amount} on all members together.', { amount });
-    return fullVerdict(plan, `${causeText(plan)} ${frees}`);
+    return fullVerdict(plan, `${causeText(plan)} ${describeFreed(plan, freed)}`);
   }
   const { use, isComplete } = quotaUse(plan);
   const estimate = estimateVerdict(plan, freed);
@@ -99,6 +95,16 @@ function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
   return estimate;
 }
 
+function describeFreed({ space }: FreeSpacePlan, freed: number): string {
+  if (freed === 0) {
+    return l10n.t('The plan may free little or nothing.');
+  }
+  const amount = bytesText(freed);
+  return space.length === 1
+    ? l10n.t('The plan frees about {amount}.', { amount })
+    : l10n.t('The plan frees about {amount} on all members together.', { amount });
+}
+
 /** @param freed in bytes, on all members together. */
 function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdict'] {
   const amount = bytesText(freed);
@@ -124,6 +130,9 @@ function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdic
         detail: cause,
       },
     );
+  }
+  if (freed === 0) {
+    return { level: 'information', sentence: l10n.t('Little or nothing can be freed'), detail };
   }
   return {
     level: 'information',
@@ -321,7 +330,6 @@ function isNeeded(plan: FreeSpacePlan): boolean {
 const nearlyFull = 0.8;
 
 function resultVerdict(plan: FreeSpacePlan, report: PlanReport): ReportView['verdict'] {
-  const freed = report.steps.reduce((sum, { sizeBefore = 0, sizeAfter = 0 }) => sum + sizeBefore - sizeAfter, 0);
   const uses = plan.space.map(({ member, size, quota = 0 }) => {
     const ended = report.steps.find(({ step, sizeAfter }) => 'member' in step && step.member === member && sizeAfter);
     return { member, use: quota > 0 ? (ended?.sizeAfter ?? size) / quota : 0 };
@@ -329,9 +337,7 @@ function resultVerdict(plan: FreeSpacePlan, report: PlanReport): ReportView['ver
   const isLearner = (id: bigint) => plan.members.some(member => member.id === id && member.isLearner);
   const use = Math.max(0, ...uses.filter(({ member }) => !isLearner(member)).map(each => each.use));
   const time = l10n.t('It took {time}.', { time: millisecondsText(report.endedAt - report.startedAt) });
-  const sentence = isAlarmOnly(plan)
-    ? l10n.t('The alarm is disarmed. Writes work.')
-    : l10n.t('Freed {amount}. Writes work.', { amount: bytesText(Math.max(0, freed)) });
+  const sentence = isAlarmOnly(plan) ? l10n.t('The alarm is disarmed. Writes work.') : describeResult(report);
   const learner = uses.find(each => isLearner(each.member) && each.use >= nearlyFull);
   const dead = report.members.find(({ isAbsent }) => isAbsent);
   if (use < nearlyFull && (dead || learner)) {
@@ -368,6 +374,20 @@ function resultVerdict(plan: FreeSpacePlan, report: PlanReport): ReportView['ver
           { share: shareText(use, textLanguage) },
         );
   return { level: 'warning', sentence, detail: `${advice} ${time}` };
+}
+
+function describeResult({ steps }: PlanReport): string {
+  const defragmentations = steps.filter(({ step }) => step.kind === 'defragment');
+  const differences = defragmentations.flatMap(({ sizeBefore, sizeAfter }) =>
+    sizeBefore === undefined || sizeAfter === undefined ? [] : [sizeBefore - sizeAfter],
+  );
+  if (differences.length < defragmentations.length) {
+    return l10n.t('Writes work. How much was freed is unknown, because a member did not report its size.');
+  }
+  const freed = differences.reduce((sum, difference) => sum + difference, 0);
+  return freed > 0
+    ? l10n.t('Freed {amount}. Writes work.', { amount: bytesText(freed) })
+    : l10n.t('There was no space to free. Writes work.');
 }
 
 function isStillFull(plan: FreeSpacePlan, steps: readonly StepReport[]): boolean {
