@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { numberText } from '#report/messageText';
-import type { CheckTexts } from './checkText';
+import { nameCommand } from '#report/nameCommand';
+import type { CheckTexts, Cluster } from './checkText';
 import { quantityText } from './measureText';
 import { slownessAdvice } from './slownessAdvice';
 
@@ -47,16 +48,9 @@ export function consensusTexts() {
           ? l10n.t('The leader has not changed')
           : l10n.t('Leader changes: {rate}', { rate: quantityText(worst, 'perHour') }),
       why: l10n.t(
-        'Each election blocks writes for about a second. Frequent elections indicate slow disks, an unreliable network or too little CPU.',
+        'Each election blocks writes for about a second. Frequent elections come from restarts, slow disks, an unreliable network or too little CPU.',
       ),
-      advice: (_check, cluster) => ({
-        text: slownessAdvice(
-          cluster,
-          l10n.t(
-            'Check the WAL fsync and the round trip between members in this report. If the members are far apart, set `--heartbeat-interval` to their round-trip time and `--election-timeout` to ten times that, with the same values on all members.',
-          ),
-        ),
-      }),
+      advice: ({ measured }, cluster) => ({ text: adviseOnLeaderChanges(measured?.hasRestarts === true, cluster) }),
       usualRemedies: [],
       alerts: {},
     },
@@ -111,4 +105,19 @@ export function consensusTexts() {
       alerts: {},
     },
   } satisfies Partial<CheckTexts>;
+}
+
+function adviseOnLeaderChanges(hasRestarts: boolean, cluster: Cluster): string {
+  if (hasRestarts && cluster.hasQuorum) {
+    return l10n.t(
+      'A member is down, or was started in the last hour. Each stop of the leader causes an election, which can explain these changes. If nobody has stopped a member, run {0}. If the leader also changes while all members keep running, check the WAL fsync and the round trip between members in this report.',
+      nameCommand('diagnose'),
+    );
+  }
+  return slownessAdvice(
+    cluster,
+    l10n.t(
+      'Check the WAL fsync and the round trip between members in this report. If the members are far apart, set `--heartbeat-interval` to their round-trip time and `--election-timeout` to ten times that, with the same values on all members.',
+    ),
+  );
 }

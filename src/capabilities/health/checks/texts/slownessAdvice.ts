@@ -15,11 +15,11 @@ export function slownessAdvice({ statusOf, hasQuorum, addresses }: Cluster, unme
     return l10n.t('This can follow from the missing quorum. Solve that first.');
   }
   if (disks.some(isProblemStatus)) {
-    return l10n.t('This check has also found a slow disk, which is the likely cause. Solve that first.');
+    return l10n.t('This check has also found a slow disk, which can be the cause. Solve that first.');
   }
   if (isProblemStatus(network)) {
     return l10n.t(
-      'This check has also found a slow network between the members, which is the likely cause. Solve that first.',
+      'This check has also found slow round trips between the members, which can be the cause. Solve that first.',
     );
   }
   return disks[0] === 'ok' && network === 'ok'

@@ -3,7 +3,7 @@
 import type { Evaluation } from '../../checkResult';
 import { knownFact, mapFact } from '../../fact';
 import type { HealthFacts, MemberFacts } from '../../healthFacts';
-import { findCutOff } from '../../judgeMembers';
+import { findCutOff, findUnavailable } from '../../judgeMembers';
 import { highestInStatuses } from '../../quorum';
 import {
   findingOfStatus,
@@ -15,7 +15,7 @@ import {
   worstOfMembers,
 } from './checkTools';
 import { defineCheck } from './defineCheck';
-import { perHour, readingsOf } from './latency';
+import { hour, perHour, readingsOf } from './latency';
 
 interface LeaderAgreementMeasures {
   readonly leaders: readonly string[];
@@ -65,6 +65,11 @@ function leadsQuorum({ id, status, linearizableRead }: MemberFacts): boolean {
   return status.value?.leader === id && linearizableRead.value !== undefined;
 }
 
+interface LeaderChangeMeasures extends WorstMeasure {
+  /** Set if the leader has changed, and a member is down, or has started within the last hour after a different one. */
+  readonly hasRestarts?: true;
+}
+
 /** Changes per hour. The change that every start causes is not counted, and the period counts as at least one hour. */
 export const leaderChanges = defineCheck({
   id: 'leaderChanges',
@@ -74,14 +79,28 @@ export const leaderChanges = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
-  evaluate: ({ members }, thresholds): Evaluation<WorstMeasure> =>
-    worstOfMembers(thresholds.leaderChanges, members, member =>
+  evaluate: ({ members }, thresholds): Evaluation<LeaderChangeMeasures> => {
+    const check = worstOfMembers(thresholds.leaderChanges, members, member =>
       // Every member counts one leader change when it starts, which is normal.
       perHour(member, 'etcd_server_leader_changes_seen_total', ({ leaderChanges }) =>
         leaderChanges === undefined ? undefined : Math.max(0, leaderChanges - 1),
       ),
-    ),
+    );
+    return check?.measured?.worst && hasRestarts(members)
+      ? { ...check, measured: { ...check.measured, hasRestarts: true } }
+      : check;
+  },
 });
+
+/** The member that has run longest has also counted the elections that stopping the others has caused. */
+function hasRestarts(members: readonly MemberFacts[]): boolean {
+  const readings = members.flatMap(({ metrics }) => metrics.value ?? []);
+  const firstStart = Math.min(...readings.flatMap(({ startedAt }) => startedAt ?? []));
+  const hasRecentStart = readings.some(
+    ({ startedAt = 0, readAt }) => startedAt > firstStart && readAt - startedAt < hour,
+  );
+  return hasRecentStart || findUnavailable({ members })?.members.some(({ reason }) => reason === 'down') === true;
+}
 
 interface RaftTermMeasures {
   readonly terms: readonly string[];

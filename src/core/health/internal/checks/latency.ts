@@ -7,7 +7,7 @@ import { isLeaderSlow } from '../../slowLeader';
 import { findingOf, hex, type MemberNumber, missingMetric, type WorstMeasure, worstOfMembers } from './checkTools';
 import { type CheckRule, defineCheck } from './defineCheck';
 
-const hour = 60 * 60 * 1000;
+export const hour = 60 * 60 * 1000;
 
 /**
  * Returns the hourly rate of a counter: over the lifetime of the process, or since an earlier reading if that rate is
@@ -120,19 +120,46 @@ export const peerRoundTrip = defineCheck({
       return undefined;
     }
     return worstOfMembers(thresholds.peerRoundTrip, members, member =>
-      mapFact(readingsOf(member), ({ first, last }) => slowestPeer(first, last)),
+      mapFact(readingsOf(member), ({ last }) => slowestPeer(member, last, members)),
     );
   },
 });
 
-function slowestPeer(first: MemberMetrics, last: MemberMetrics): Fact<MemberNumber> {
-  const metric = 'etcd_network_peer_round_trip_time_seconds';
-  const facts = last.peerRoundTrips.map(({ memberId, histogram }) => {
-    const before = first.peerRoundTrips.find(peer => peer.memberId === memberId);
-    return p99(metric, before?.histogram, histogram);
+const roundTripMetric = 'etcd_network_peer_round_trip_time_seconds';
+
+/**
+ * Only times at which both members were running say something about the network. A probe waits for a peer that is
+ * stopping or starting, and while the peer is down, etcd records the last average again every five seconds (seen with
+ * etcd 3.5.30). So each link is measured by the member that has started later, and not at all while it is down.
+ */
+function slowestPeer(member: MemberFacts, own: MemberMetrics, members: readonly MemberFacts[]): Fact<MemberNumber> {
+  const facts = own.peerRoundTrips.flatMap(({ memberId }) => {
+    if (own.activePeers?.includes(memberId) === false) {
+      return [];
+    }
+    const peer = members.find(({ id }) => id === memberId);
+    const isPeerNewer = (peer?.metrics.value?.startedAt ?? 0) > (own.startedAt ?? Number.POSITIVE_INFINITY);
+    return peer && isPeerNewer ? measureRoundTrip(peer, member.id) : measureRoundTrip(member, memberId);
   });
   const [worst] = facts.flatMap(({ value }) => value ?? []).sort((a, b) => b.value - a.value);
-  return worst ? knownFact(worst) : (facts[0] ?? missingMetric(metric));
+  if (worst) {
+    return knownFact(worst);
+  }
+  return (
+    facts[0] ?? (own.peerRoundTrips.length > 0 ? notAskedFact('memberUnreachable') : missingMetric(roundTripMetric))
+  );
+}
+
+function measureRoundTrip(from: MemberFacts, to: bigint): Fact<MemberNumber> {
+  const histogramOf = ({ peerRoundTrips }: MemberMetrics) =>
+    peerRoundTrips.find(({ memberId }) => memberId === to)?.histogram;
+  return mapFact(readingsOf(from), ({ first, last }) => {
+    const whole = histogramOf(last);
+    // A member that has just started has not recorded a round trip yet.
+    return whole
+      ? p99(roundTripMetric, histogramOf(first), whole)
+      : notAskedFact('fewObservations', { metric: roundTripMetric, observations: 0, needed: minObservations });
+  });
 }
 
 /** The p99 latency of all unary calls. Only an etcd with `--metrics=extensive` reports them. */
