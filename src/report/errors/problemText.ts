@@ -47,6 +47,14 @@ export function problemText(
   const error = new EtcdscopeError(code, facts);
   const summary = errorSummary(error);
   const subject = errorSubject(error, connections);
+  if (code === 'cluster.noLeader' && !facts.isQuorumLost) {
+    // The sentence of the error calls the quorum unknown. A report asks all members, and states the quorum itself.
+    const sentence = l10n.t(
+      'The member that answered for {cluster} has no leader, so it serves no writes and no linearizable reads.',
+      { cluster: subject.cluster },
+    );
+    return { summary, sentence };
+  }
   // Facts are collected within one deadline for all calls together. The time that remained for a single call is not
   // meaningful, and the setting for calls does not change it.
   return code === 'call.timeout' && !facts.isDefragmenting
