@@ -14,7 +14,7 @@ import type { LogCopy } from '../../logCopy';
 import { sourceHeader } from '../../sourceFacts';
 import { utcSpanText, utcTimeText } from '../../timeSpanTexts';
 import type { DeletedKeyList, MomentBefore } from './deletedKeyList';
-import { countKeys, decideVerdict, describeDoubt, describeSelection } from './deletedVerdict';
+import { countKeys, decideVerdict, describeDoubt, describeSelection, hasWholeHistory } from './deletedVerdict';
 import { groupText, type LinkedDeletion } from './deletionGroups';
 import type { SearchedSource } from './locateDeleted';
 import type { DeletedSearch } from './searchDeleted';
@@ -43,7 +43,8 @@ export function deletedReport(result: DeletedKeys, medium?: Medium): ReportView 
     sections.push(...presentItems([rows.length > 0 && tableSection(result)]), ...commandSections(result));
   }
   sections.push({ title: l10n.t('Sources'), isFolded: true, items: search.sources.map(describeSource) });
-  if (copy) {
+  // A log can still have what a search with gaps has missed.
+  if (copy && (!hasWholeHistory(search) || search.sources[0].gaps.length > 0)) {
     sections.push(copySection(copy, medium));
   }
   return {

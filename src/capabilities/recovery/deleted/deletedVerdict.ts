@@ -92,20 +92,18 @@ function judgeRows(search: DeletedSearch, selected: SelectedDeletions): Verdict 
   return explainNoRows(search, selected);
 }
 
+/** Returns true if the search has reached back to the first revision, so that no log or backup has earlier deletions. */
+export function hasWholeHistory({ sources: [{ history, startsLate }] }: DeletedSearch): boolean {
+  return history !== undefined && history.since <= 1n && !startsLate;
+}
+
 /** A typing error must not lead to copying a log. */
 function explainNoRows(search: DeletedSearch, { selection, existing, hint, routine }: SelectedDeletions): Verdict {
-  const { source, sources } = search;
-  const since = describeStart(search);
-  const earlier =
-    source.isKine || sources[0].kind !== 'cluster'
-      ? l10n.t('What was deleted before that can be in an older backup.')
-      : l10n.t(
-          'What was deleted before that can be in the write-ahead log of a member. Copy it soon: etcd overwrites the oldest part all the time.',
-        );
+  const { sources } = search;
+  const since = hasWholeHistory(search) ? undefined : describeStart(search);
+  const earlier = describeEarlier(search);
   const name = describeSelection(selection);
-  const sentence = name
-    ? l10n.t("Nothing that matches '{name}' was deleted since {since} and is still missing", { since, name })
-    : l10n.t('Nothing that was deleted since {since} is still missing', { since });
+  const sentence = describeNothing(name, since);
   if (hint) {
     return { level: 'warning', sentence: `${l10n.t('Nothing was found')}. ${hint}`, detail: `${sentence}. ${earlier}` };
   }
@@ -116,13 +114,13 @@ function explainNoRows(search: DeletedSearch, { selection, existing, hint, routi
       detail: '',
     };
   }
-  if (routine > 0 && sources.length > 1) {
+  if (routine > 0 && (sources.length > 1 || since === undefined)) {
     return { level: 'information', sentence: l10n.t('Only routine keys were found'), detail: '' };
   }
   if (routine > 0) {
     return {
       level: 'information',
-      sentence: l10n.t('Only routine keys were found. Deletions before {0} are unknown', since),
+      sentence: l10n.t('Only routine keys were found. Deletions before {0} are unknown', describeStart(search)),
       detail: earlier,
     };
   }
@@ -130,6 +128,29 @@ function explainNoRows(search: DeletedSearch, { selection, existing, hint, routi
     return { level: 'information', sentence: describeExisting(existing, name), detail: `${sentence}. ${earlier}` };
   }
   return { level: 'information', sentence, detail: earlier };
+}
+
+/** @param since Undefined if the whole history was searched. */
+function describeNothing(name: string, since: string | undefined): string {
+  if (since === undefined) {
+    return name
+      ? l10n.t("Nothing that matches '{name}' was deleted and is still missing", { name })
+      : l10n.t('Nothing that was deleted is still missing');
+  }
+  return name
+    ? l10n.t("Nothing that matches '{name}' was deleted since {since} and is still missing", { since, name })
+    : l10n.t('Nothing that was deleted since {since} is still missing', { since });
+}
+
+function describeEarlier(search: DeletedSearch): string {
+  if (hasWholeHistory(search)) {
+    return l10n.t('The history was searched from its first revision.');
+  }
+  return search.source.isKine || search.sources[0].kind !== 'cluster'
+    ? l10n.t('What was deleted before that can be in an older backup.')
+    : l10n.t(
+        'What was deleted before that can be in the write-ahead log of a member. Copy it soon: etcd overwrites the oldest part all the time.',
+      );
 }
 
 function describeStart({ sources: [{ startTime, history }] }: DeletedSearch): string {
