@@ -6,7 +6,7 @@ import { type MemberSpace, memberSpaceOf } from '../health/memberSpace';
 import { classifyAbsence, hasSharedEndpoint } from '../health/quorum';
 import { spaceConcern } from '../health/spaceConcern';
 import { defaultThresholds } from '../health/thresholds';
-import { estimateKeyPages, minDatabaseSize, roundToPages } from './databaseSize';
+import { estimateKeyPages, minDatabaseSize, roundToPages } from './internal/databaseSize';
 import { type Plan, type PlanMember, type PlanStep, roomyQuotaUse } from './plan';
 
 /** How far {@link planFreeSpace} compacts, and which quota it assumes. */
