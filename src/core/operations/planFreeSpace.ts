@@ -73,8 +73,8 @@ export interface FreeSpacePlan extends Plan {
   readonly cause: SpaceCause;
   readonly space: readonly SpaceForecast[];
   /**
-   * An estimate of the bytes of a database with only the keys and their current values; absent if it is unknown before the
-   * compaction.
+   * An estimate of the bytes of a database with only the keys and their current values; absent if it is unknown before
+   * the compaction.
    */
   readonly liveBytes?: number;
   /** True if there is history that a compaction can remove; undefined if that could not be read. */

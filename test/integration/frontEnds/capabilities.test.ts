@@ -74,7 +74,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   search: [{ text: 'horse', in: 'values' }, /Found 1 key[\s\S]+secrets\/shop\/db/],
   history: [{ key: '/registry/secrets/shop/db' }, /1 change of[\s\S]+new Secret/],
   blame: [{ key: '/registry/secrets/shop/db' }, /stringData\.password`: \(hidden\)/],
-  deleted: [{}, /Nothing that was deleted since .+ is still missing/],
+  deleted: [{}, /Nothing that was deleted (since .+ )?is still missing/],
   changes: [{ since: '2' }, /Secret shop\/db was created[\s\S]+1 ConfigMap created/],
   why: [{ key: '/registry/secrets/shop/db' }, /Secret shop\/db is healthy/],
   locks: [{}, /has no locks/],

@@ -92,7 +92,7 @@ function judgeRows(search: DeletedSearch, selected: SelectedDeletions): Verdict 
   return explainNoRows(search, selected);
 }
 
-/** Returns true if the search has reached back to the first revision, so that no log or backup has earlier deletions. */
+/** Returns true if the search began at the first revision, so that no log or backup has earlier deletions. */
 export function hasWholeHistory({ sources: [{ history, startsLate }] }: DeletedSearch): boolean {
   return history !== undefined && history.since <= 1n && !startsLate;
 }
