@@ -15,6 +15,7 @@ import { sshHosts, wayText } from '#report/connectionConfiguration';
 import type { KnownConnections } from '#report/errors/knownConnections';
 import { problemText } from '#report/errors/problemText';
 import { etcdctlCommand } from '#report/etcdctlCommand';
+import { withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { maxMembers } from '#report/membersView';
 import { ageText } from '#report/messageText';
 import { nameCommand } from '#report/nameCommand';
@@ -138,7 +139,7 @@ function viewOf<Id extends CheckId>(
     items: measured === undefined ? [] : (text.items?.(measured) ?? []),
     members: members.map(member => memberView(member, text, check, { facts, wording })).sort(byName),
     ...(threshold && hasNumber(threshold) && { limit: limitOf(threshold, check.allowance, text) }),
-    why: text.why,
+    why: withKubernetesAdvice(cluster.hasKubernetes, text.why, text.whyInKubernetes),
     advice,
     remedies: advice.remedies ?? text.usualRemedies,
     alert: status === 'warning' || status === 'critical' ? text.alerts[status] : undefined,

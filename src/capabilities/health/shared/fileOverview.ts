@@ -10,6 +10,7 @@ import { encryptionTile, leftoversTile, upgradesTile } from '../overview/savedTi
 import type { ResultsOfCluster } from './savedResults';
 
 export interface FileKnowledge {
+  readonly subject?: { readonly name: string; readonly hasKubernetes?: boolean | undefined };
   readonly description: SnapshotDescription;
   /** When the file was last written, in milliseconds since 1970. A snapshot does not record when it was saved. */
   readonly modifiedAt: number | undefined;
@@ -25,16 +26,17 @@ export function fileOverview(status: ReportView, known: FileKnowledge): ReportVi
   if (isCutOff(description)) {
     return status;
   }
-  const tiles = [
-    ...fileTiles(known),
+  const hasKubernetes = known.subject?.hasKubernetes;
+  const objectTiles = [
     encryptionTile(kept, undefined, now),
     upgradesTile(kept, { kubernetes: true, etcd: false }, now),
     leftoversTile(kept, undefined, now),
   ];
+  const tiles = [...fileTiles(known), ...(hasKubernetes === false ? [] : objectTiles)];
   const findings = tiles.flatMap(tile => rareFinding(tile) ?? []);
   return {
     ...status,
-    finder: finderField(),
+    finder: finderField(hasKubernetes),
     verdictActions: [
       { id: 'compareWith', label: l10n.t('Compare With…') },
       { id: 'planRestore', label: l10n.t('Restore…') },

@@ -159,7 +159,8 @@ function prefixSection({ largestPrefixes, root }: SpaceReport): ReportSection<Sp
   };
 }
 
-function causeSection({ causes, root }: SpaceReport): ReportSection {
+/** All of these causes are objects of Kubernetes, so other clusters get no section. */
+function causeSection({ causes, root }: SpaceReport): ReportSection | undefined {
   const names: Readonly<Record<SpaceCause, string>> = {
     managedFields: l10n.t('Managed fields (within the objects)'),
     events: l10n.t('Events'),
@@ -173,10 +174,7 @@ function causeSection({ causes, root }: SpaceReport): ReportSection {
     .sort((a, b) => b.bytes - a.bytes);
   const title = l10n.t('What Often Fills etcd');
   if (rows.length === 0) {
-    const text = l10n.t(
-      'The current values have none of the usual causes: managed fields, Events, Helm releases, reports of policy engines, Leases.',
-    );
-    return { title, text: [text] };
+    return undefined;
   }
   const table = buildTable(rows, [
     { title: l10n.t('Cause'), cell: ({ name }) => name },

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { millisecondsText, numberText } from '#report/messageText';
 import type { CheckTexts } from './checkText';
 import { renewWithKubeadm } from './operatorCommands';
@@ -25,8 +26,12 @@ export function securityTexts() {
           ? l10n.t(
               'Renew it on each control-plane machine, then restart etcd and the API server there, one machine at a time. With kubeadm:',
             )
-          : l10n.t(
-              'Renew it with the same names and addresses. etcd loads a replaced certificate at the next handshake. To check its dates:',
+          : withKubernetesAdvice(
+              hasKubernetes,
+              l10n.t(
+                'Renew it with the same names and addresses. etcd loads a replaced certificate at the next handshake. The command below shows its dates.',
+              ),
+              l10n.t('With kubeadm, `kubeadm certs renew etcd-server` on each control-plane machine renews it.'),
             ),
         commands: hasKubernetes
           ? renewWithKubeadm('server')
@@ -47,15 +52,20 @@ export function securityTexts() {
           : l10n.t('The client certificate of this connection expires in {days} days', { days: numberText(days) });
       },
       why: l10n.t(
-        'The members reject new connections with an expired certificate. Certificates that were issued together, such as those of the API server, often expire together.',
+        'The members reject new connections with an expired certificate. Certificates that were issued together often expire together.',
       ),
+      whyInKubernetes: l10n.t('In Kubernetes, that includes those of the API server.'),
       advice: (_check, { hasKubernetes }) => ({
         text: hasKubernetes
           ? l10n.t(
               'Get a new certificate from the certificate authority of etcd, and select it in this connection. With kubeadm:',
             )
-          : l10n.t(
-              'Get a new certificate from the certificate authority that etcd trusts, and select it in this connection. To check its dates:',
+          : withKubernetesAdvice(
+              hasKubernetes,
+              l10n.t(
+                'Get a new certificate from the certificate authority that etcd trusts, and select it in this connection. The command below shows its dates.',
+              ),
+              l10n.t('With kubeadm, `kubeadm certs renew etcd-healthcheck-client` renews it.'),
             ),
         commands: hasKubernetes ? renewWithKubeadm('healthcheck') : ['openssl x509 -in CLIENT.crt -noout -enddate'],
       }),
@@ -92,7 +102,8 @@ export function securityTexts() {
           ? l10n.t('Anyone who can reach the client port can read and write everything')
           : l10n.t('Clients must present a certificate');
       },
-      why: l10n.t('Anyone who can write to the etcd of a Kubernetes cluster controls the cluster.'),
+      why: l10n.t('Without access control, any client can read, change and delete every key.'),
+      whyInKubernetes: l10n.t('Anyone who can write to the etcd of a Kubernetes cluster controls the cluster.'),
       advice: (_check, { hasTls }) => ({
         text: !hasTls
           ? l10n.t(
