@@ -27,7 +27,10 @@ const uidOf = (index: number) => `${String(index).padStart(8, '0')}-1111-4222-83
 /** Returns the puts for each index, and the index of the fault, which is at least `from`. */
 function plant(count: number, create: (index: number, isFault: boolean) => readonly (Put | false)[], from = 0) {
   const fault = from + seededRandom(seed + count).below(count - from);
-  return { fault, puts: presentItems(Array.from({ length: count }, (_, index) => create(index, index === fault)).flat()) };
+  return {
+    fault,
+    puts: presentItems(Array.from({ length: count }, (_, index) => create(index, index === fault)).flat()),
+  };
 }
 
 function object(key: string, apiVersion: string, kind: string, metadata: object = {}, rest: object = {}): Put {

@@ -586,8 +586,7 @@ function foldedFinding({ folded: { count, first } }: Timeline): ReportFinding {
 export function uncheckedTexts({ hasUnchecked, hasUnreadable }: Timeline): readonly string[] {
   return presentItems([
     hasUnchecked && l10n.t('Problems can be missing: there are too many objects or warnings to check each of them.'),
-    hasUnreadable &&
-      l10n.t('Problems can be missing: the values of some objects cannot be read.'),
+    hasUnreadable && l10n.t('Problems can be missing: the values of some objects cannot be read.'),
   ]);
 }
 
