@@ -69,8 +69,9 @@ describe('a watch that an earlier window began', function () {
       const third = watching(store, again);
       await third.untilRow('/resumed/five');
       assert.deepEqual(third.rows(), [
-        `Gap: revisions ${again.revision + 1n} to ${revision} were compacted, so events can be missing`,
-        `Watching from revision ${revision + 1n} on ${etcd.endpoints[0]}`,
+        `Gap: revisions ${again.revision + 1n} to ${revision - 1n} were compacted, so events can be missing`,
+        `Watching from revision ${revision} on ${etcd.endpoints[0]}`,
+        '/resumed/four',
         '/resumed/five',
       ]);
       third.run.dispose();

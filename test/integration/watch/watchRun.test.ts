@@ -81,18 +81,18 @@ describe('the run of a watch on a real etcd', function () {
     const { run, rows, figures } = watching('/compacted/', { from: 'revision', revision: 2n });
     await eventually('the watch to end', () => assert.equal(run.state.kind, 'ended'));
     const ended = run.continue();
-    await eventually('two events', () => assert.equal(figures().kept, 2));
+    await eventually('three events', () => assert.equal(figures().kept, 3));
     assert.match(
       rows().join('\n'),
-      new RegExp(`Gap: revisions 2 to ${compact} were compacted, so events can be missing`),
+      new RegExp(`Gap: revisions 2 to ${compact - 1n} were compacted, so events can be missing`),
     );
     run.stop();
     await ended;
     const oldest = watching('/compacted/', { from: 'oldest' });
-    await eventually('two events', () => assert.equal(oldest.figures().kept, 2));
+    await eventually('three events', () => assert.equal(oldest.figures().kept, 3));
     assert.match(
       oldest.rows()[0] ?? '',
-      new RegExp(`Gap: revisions 1 to ${compact} were compacted, so events can be missing`),
+      new RegExp(`Gap: revisions 1 to ${compact - 1n} were compacted, so events can be missing`),
     );
     oldest.run.stop();
     await oldest.ended;

@@ -37,6 +37,8 @@ function watching(script: Script, pauses: number[] = []) {
     open: async () => ({
       history: { known },
       continues: async mark => mark === known,
+      range: async () => ({ keyValues: [], count: 0, more: false, revision: known.revision }),
+      status: () => assert.fail('The start of each watch is readable.'),
       watch: async function* (options) {
         asked.push(options.startRevision);
         for (const update of script(options)) {
@@ -96,10 +98,10 @@ describe('the run of a watch', () => {
       startRevision === 1n ? [compacted(1n, 627n)] : [live(700n), event(628n)],
     );
     await run.start({ from: 'oldest' });
-    assert.deepEqual(asked, [1n, 628n]);
+    assert.deepEqual(asked, [1n, 627n]);
     assert.deepEqual(texts(), [
-      'Gap: revisions 1 to 627 were compacted, so events can be missing',
-      'Watching from revision 628 on http://a:2379',
+      'Gap: revisions 1 to 626 were compacted, so events can be missing',
+      'Watching from revision 627 on http://a:2379',
       '628 earlier',
     ]);
   });
@@ -109,8 +111,8 @@ describe('the run of a watch', () => {
       startRevision === 439n ? [compacted(439n, 627n)] : [live(700n), event(628n)],
     );
     await run.start({ from: 'revision', revision: 439n, isEstimate: true });
-    assert.deepEqual(asked, [439n, 628n]);
-    assert.equal(texts()[0], 'Gap: revisions 439 to 627 were compacted, so events can be missing');
+    assert.deepEqual(asked, [439n, 627n]);
+    assert.equal(texts()[0], 'Gap: revisions 439 to 626 were compacted, so events can be missing');
   });
 
   it('marks a gap and continues whenever a compaction overtakes it', async () => {
@@ -118,7 +120,7 @@ describe('the run of a watch', () => {
       presentItems([
         live(10n),
         event(startRevision),
-        startRevision < 100n && compacted(startRevision + 1n, startRevision + 9n),
+        startRevision < 100n && compacted(startRevision + 1n, startRevision + 10n),
       ]),
     );
     await run.start({ from: 'now' });
@@ -135,15 +137,15 @@ describe('the run of a watch', () => {
     assert.deepEqual(stateView(run.state, words), {
       kind: 'ended',
       label: 'ended: compacted',
-      detail: 'Revision 12 was compacted. The oldest revision is 81.',
+      detail: 'Revision 12 was compacted. The oldest revision is 80.',
       next: 'continueFromOldest',
     });
     await run.continue();
-    assert.deepEqual(asked, [12n, 81n]);
+    assert.deepEqual(asked, [12n, 12n, 80n]);
     assert.deepEqual(texts(), [
       'The watch ended',
-      'Gap: revisions 12 to 80 were compacted, so events can be missing',
-      'Watching from revision 81 on http://a:2379',
+      'Gap: revisions 12 to 79 were compacted, so events can be missing',
+      'Watching from revision 80 on http://a:2379',
       '81 earlier',
     ]);
   });
@@ -168,11 +170,11 @@ describe('the run of a watch', () => {
     });
     await run.start({ from: 'now' });
     await run.resume();
-    assert.deepEqual(asked, [undefined, 15n, 21n]);
+    assert.deepEqual(asked, [undefined, 15n, 20n]);
     assert.deepEqual(texts().slice(2), [
       'The watch ended',
-      'Gap: revisions 15 to 20 were compacted, so events can be missing',
-      'Watching from revision 21 on http://a:2379',
+      'Gap: revisions 15 to 19 were compacted, so events can be missing',
+      'Watching from revision 20 on http://a:2379',
       '31',
     ]);
     await run.resume();
@@ -212,8 +214,8 @@ describe('the run of a watch', () => {
     await run.start(start);
     assert.deepEqual(run.next, { ...start, revision: 7n });
     await run.start(start);
-    assert.deepEqual(asked, [8n, 8n, 10n]);
-    assert.ok(texts().includes('Gap: revisions 8 to 9 were compacted, so events can be missing'));
+    assert.deepEqual(asked, [8n, 8n, 9n]);
+    assert.ok(texts().includes('Gap: revision 8 was compacted, so events can be missing'));
   });
 
   it('lets a later window replay only a cheap number of revisions, without skipping an event', async () => {

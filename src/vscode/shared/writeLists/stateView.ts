@@ -47,7 +47,7 @@ export function stateView(state: RunState, { sentence, summary, now, isEmpty }: 
         detail:
           state.compactRevision === undefined
             ? sentence(state.error)
-            : compactedText(state.error, state.compactRevision + 1n),
+            : compactedText(state.error, state.compactRevision),
         next: chooseNextAction(state),
       };
   }

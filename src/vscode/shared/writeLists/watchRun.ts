@@ -4,6 +4,7 @@ import { EtcdscopeError, hasCode } from '#core/base/errors';
 import type { KeyRange } from '#core/base/keyRange';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { HistoryMark } from '#core/etcd/historyMark';
+import { revisionAfterGap, type WatchGap, watchAcrossGaps } from '#core/etcd/watchGaps';
 import type { WatchEvent, WatchUpdate } from '#core/etcd/watchKeys';
 import { minCostlyRevisions } from '#core/keyspace/replayLimits';
 
@@ -28,7 +29,7 @@ export type RunState =
   | { readonly kind: 'ended'; readonly error?: unknown; readonly compactRevision?: bigint };
 
 /** The part of a store that a watch requires. */
-export type WatchSource = Pick<EtcdReader, 'watch' | 'continues'> & {
+export type WatchSource = Pick<EtcdReader, 'watch' | 'continues' | 'range' | 'status'> & {
   readonly history: Pick<EtcdReader['history'], 'known'>;
 };
 
@@ -169,12 +170,11 @@ export class WatchRun implements Disposable {
    */
   continue(): Promise<void> {
     const { current, lastRevision } = this;
-    const compactRevision = current.kind === 'ended' ? current.compactRevision : undefined;
-    if (compactRevision === undefined) {
-      return this.start(lastRevision === undefined ? this.asked : { from: 'revision', revision: lastRevision + 1n });
+    if (lastRevision === undefined) {
+      return this.start(this.asked);
     }
-    this.markGap(compactRevision);
-    return this.start({ from: 'revision', revision: compactRevision + 1n });
+    const isEstimate = current.kind === 'ended' && current.compactRevision !== undefined;
+    return this.start({ from: 'revision', revision: lastRevision + 1n, isEstimate });
   }
 
   /**
@@ -207,11 +207,10 @@ export class WatchRun implements Disposable {
     let startRevision = firstRevisionOf(start);
     for (let moves = 0; ; moves++) {
       this.lastRevision ??= startRevision === undefined ? undefined : startRevision - 1n;
-      const reachedBefore = this.lastRevision;
       try {
         const { range } = this.options;
         const request = { ...range, previous: 'recent' as const, isVerified: true, signal, startRevision };
-        for await (const updates of source.watch(request)) {
+        for await (const updates of watchAcrossGaps(source, request)) {
           if (signal.aborted) {
             return;
           }
@@ -219,16 +218,14 @@ export class WatchRun implements Disposable {
         }
         return;
       } catch (error) {
-        const compactRevision = compactRevisionOf(error);
+        const resumed = revisionAfterGap(error);
         // Only the user can decide whether a later revision is of use in place of the one that was asked for.
         const isChosen = start.from === 'revision' && !start.isEstimate && this.lastRevision === start.revision - 1n;
-        // Only attempts that were compacted right at their start count.
-        moves = this.lastRevision === reachedBefore ? moves : 0;
-        if (isChosen || compactRevision === undefined || moves >= maxMoves || signal.aborted) {
+        if (isChosen || resumed === undefined || moves >= maxMoves || signal.aborted) {
           throw error;
         }
-        this.markGap(compactRevision);
-        startRevision = compactRevision + 1n;
+        this.markGap({ type: 'gap', from: (this.lastRevision ?? 0n) + 1n, to: resumed - 1n });
+        startRevision = resumed;
       }
     }
   }
@@ -248,7 +245,7 @@ export class WatchRun implements Disposable {
     return isFirst;
   }
 
-  private take(updates: readonly WatchUpdate[], start: WatchStart): void {
+  private take(updates: readonly (WatchUpdate | WatchGap)[], start: WatchStart): void {
     const now = this.options.clock();
     const { model } = this.options;
     if (now - (this.heardAt ?? now) > maxSilence) {
@@ -263,6 +260,9 @@ export class WatchRun implements Disposable {
         case 'progress':
           this.markOpening(now);
           this.lastRevision = update.revision;
+          break;
+        case 'gap':
+          this.markGap(update);
           break;
         case 'confirmed':
           this.markOpening(now);
@@ -313,11 +313,12 @@ export class WatchRun implements Disposable {
     }
   }
 
-  private markGap(to: bigint): void {
+  private markGap({ from, to, isOnlyDeletions }: WatchGap): void {
+    // The mark of a reconnection would say that no events were missed.
     this.opening = undefined;
-    const from = (this.lastRevision ?? 0n) + 1n;
+    this.brokenSince = undefined;
     this.options.model.addMark({ what: 'gap', from, to }, this.options.clock());
-    this.lastRevision = to;
+    this.lastRevision = isOnlyDeletions ? from - 1n : to;
   }
 
   private end(error: unknown): void {
