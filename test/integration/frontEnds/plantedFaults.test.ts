@@ -86,6 +86,8 @@ describe('a check of many keys with one fault @slow', function () {
     const file = `${temporaryFolder()}/earlier.db`;
     await earlier.etcdctl(['snapshot', 'save', file]);
     const etcd = await startWith(puts);
+    // A difference that the revisions show must not hide the other one.
+    await etcd.etcdctl(['put', '/app/later', 'on']);
     assert.match(await runJson(etcd, 'diff', file), new RegExp(nameOf(fault)));
     // Files have no cluster ID, so nothing shows that these are of two clusters.
     await etcd.etcdctl(['snapshot', 'save', `${file}.later`]);

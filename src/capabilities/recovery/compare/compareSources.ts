@@ -40,8 +40,6 @@ export interface CompareSourcesOptions extends CallOptions {
   readonly leftPrefix?: Uint8Array | undefined;
   /** Selects keys, by their names on the right side. */
   readonly includes?: (key: Uint8Array) => boolean;
-  /** Also reads the values of keys that have equal revisions on both sides. */
-  readonly everyValue?: boolean | undefined;
   readonly onProgress?: (progress: CompareProgress) => void;
 }
 
@@ -114,14 +112,15 @@ type ReadSides = Readonly<Record<Side, ComparedSource & { readonly reader: Keysp
 
 async function* findDifferences(sides: ReadSides, options: CompareSourcesOptions): AsyncGenerator<FoundDifference> {
   const { left, right } = sides;
-  const { prefix, includes = () => true, everyValue = false, onProgress, signal } = options;
+  const { prefix, includes = () => true, onProgress, signal } = options;
   const mapping = mappingOf(options);
+  // Equal revisions prove equal values only for the same key in one source. Two clusters that were filled in the same
+  // order have equal revisions too, and so do a backup and a cluster that was restored from an earlier one.
+  const isOneHistory = left.source.configuration.id === right.source.configuration.id && !left.source.dump;
   let revisions = { leftRevision: 0n, rightRevision: 0n };
   const all = compareKeyspaces(left.reader, right.reader, {
     prefix,
-    // Keys of different names, and those of a text file, can have equal revisions and different values.
-    everyValue:
-      everyValue || mapping !== undefined || left.source.dump !== undefined || right.source.dump !== undefined,
+    everyValue: mapping !== undefined || !isOneHistory,
     comparesLeases: [left, right].every(({ source }) => source.dump?.hasLeases ?? true),
     leftRevision: left.source.revision,
     rightRevision: right.source.revision,
@@ -203,7 +202,7 @@ export interface ListedComparison extends DifferenceList, Pick<SourceDifferences
   readonly etcdPrefixes: EtcdPrefixes;
 }
 
-export interface ListOptions extends Pick<CompareSourcesOptions, 'includes' | 'everyValue'> {
+export interface ListOptions extends Pick<CompareSourcesOptions, 'includes'> {
   /** Receives every difference, also those that are beyond the maximum length of the list. */
   readonly onDifference?: (difference: ListedDifference) => void;
 }
@@ -213,7 +212,7 @@ export async function listComparison(
   sides: Readonly<Record<Side, ComparedSource>>,
   request: ComparisonRequest,
   context: RunContext,
-  { includes = () => true, everyValue, onDifference }: ListOptions = {},
+  { includes = () => true, onDifference }: ListOptions = {},
 ): Promise<ListedComparison> {
   const at = (side: Side) => ({ ...sides[side], source: sourceAt(sides[side].source, request[side].revision) });
   const etcdPrefixes = await prefixesOfSources(sides.left.source, sides.right.source);
@@ -222,7 +221,6 @@ export async function listComparison(
     prefix: request.prefix,
     leftPrefix: request.leftPrefix,
     includes: key => isSelected(key, request, etcdPrefixes) && includes(key),
-    everyValue,
     signal: context.signal,
     onProgress: next => {
       progress = next;

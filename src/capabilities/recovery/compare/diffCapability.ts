@@ -156,22 +156,15 @@ async function compare(
     right: { source: right, codec: codecs?.right ?? codec },
   };
   const etcdPrefixes = await prefixesOfSources(left, right);
-  const isOtherCluster = left !== right && (await areDifferentClusters(left, right));
-  const list = async (everyValue: boolean) => {
-    const tally = new DifferenceTally({ all, filter, limit, skip }, etcdPrefixes);
-    const listed = await listComparison(sides, request, context, {
-      everyValue,
+  const tally = new DifferenceTally({ all, filter, limit, skip }, etcdPrefixes);
+  const [listed, isOtherCluster] = await Promise.all([
+    listComparison(sides, request, context, {
       includes: key =>
         isNamed(context, key) && (namespace === undefined || namespaceName(key, etcdPrefixes) === namespace),
       onDifference: difference => tally.add(difference),
-    });
-    return { tally, listed };
-  };
-  const first = await list(isOtherCluster);
-  // Two sources that were filled in the same order have equal revisions. Only a sample of those values was compared,
-  // which can find a difference, but cannot prove that there is none.
-  const isUnproven = left !== right && first.tally.isEmpty && first.listed.progress?.basis === 'revisions';
-  const { tally, listed } = isUnproven ? await list(true) : first;
+    }),
+    left !== right && areDifferentClusters(left, right),
+  ]);
   const { leftRevision = 0n, rightRevision = 0n } = listed.progress ?? {};
   return tally.finish({
     ...listed,

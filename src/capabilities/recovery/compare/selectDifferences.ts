@@ -63,11 +63,6 @@ export class DifferenceTally {
     private readonly etcdPrefixes: EtcdPrefixes,
   ) {}
 
-  /** True if no difference is selected. */
-  get isEmpty(): boolean {
-    return total(this.counts) === 0;
-  }
-
   add(difference: ListedDifference): void {
     const { byNamespace, counts, rows } = this;
     const { limit = defaultLimit, skip = 0 } = this.selection;
