@@ -57,8 +57,6 @@ export interface SnapshotNeeds {
   readonly registries: ReadonlySet<string>;
 }
 
-export type EncryptedSamples = SnapshotNeeds;
-
 /** Reads all values. @throws EtcdscopeError `snapshot.tooLarge`; any error of the reader. */
 export async function readSnapshotNeeds(
   reader: KeyspaceReader,

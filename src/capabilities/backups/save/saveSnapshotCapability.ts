@@ -170,7 +170,6 @@ async function auditSecrets(
         registries,
         prefixes: registries.found.map(registry => `${registry}/secrets/`),
         configuration: keys,
-        verify: 'all',
       });
     } finally {
       await database.close();

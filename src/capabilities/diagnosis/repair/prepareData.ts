@@ -23,7 +23,7 @@ import { withoutButtons } from '#report/reportView';
 import { inspectBackup, isOtherAuthority } from '../../backups/check/inspectBackup';
 import { findUsersFrom, listFaults } from '../../backups/rebuild/backupFaults';
 import { rebuildView } from '../../backups/rebuild/rebuildView';
-import { type EncryptedSamples, findMissingKeys } from '../../backups/restoreGuide/snapshotNeeds';
+import { type SnapshotNeeds, findMissingKeys } from '../../backups/restoreGuide/snapshotNeeds';
 import { timeOfRevision } from '../../revisionTimes';
 import type { SurvivingFiles } from '../../source';
 import { listNames } from './repairCommand';
@@ -192,7 +192,7 @@ async function findTime(
 async function checkEncryptionKeys(
   { openShell }: NodeSession,
   apiServers: readonly Machine[],
-  samples: EncryptedSamples,
+  samples: SnapshotNeeds,
 ): Promise<RepairRefusal | undefined> {
   for (const { node } of apiServers) {
     const shell = await openShell(node.host);
@@ -207,7 +207,7 @@ async function checkEncryptionKeys(
 }
 
 /** A configuration that etcdscope cannot read must not keep a backup without encrypted values from being restored. */
-function parseIfRequired(text: string, { keyNames }: EncryptedSamples): EncryptionConfiguration | undefined {
+function parseIfRequired(text: string, { keyNames }: SnapshotNeeds): EncryptionConfiguration | undefined {
   try {
     return parseEncryptionConfiguration(text);
   } catch (error) {

@@ -53,7 +53,7 @@ export async function freeSpaceChange(
   signal: AbortSignal | undefined,
 ): Promise<PlanChange<FreeSpaceButton>> {
   const kept = await resolveRetention(source.store, input, signal);
-  const facts = await collectFacts(source.store, { signal, skipsHandshakes: true });
+  const facts = await collectFacts(source.store, { signal, skipsHandshakes: true, samplesSecrets: true });
   const quota = input.quotaBytes || undefined;
   const plan = planFreeSpace(facts, { quota, compactRevision: kept?.revision, keptHistory: kept?.age });
   return changeOfPlan(source, { plan, takenAt: facts.takenAt }, freeSpaceTexts);
