@@ -173,7 +173,7 @@ describe('the views of a user whose permissions change @slow', function () {
     const watch = new SecretsWatch({
       reader: source.reader,
       store: source.store,
-      lastAudit: () => undefined,
+      lastCheck: () => undefined,
       onReading: next => {
         reading = next;
       },

@@ -13,7 +13,7 @@ import { readSnapshotNeeds, type SnapshotNeeds } from '../restoreGuide/snapshotN
  */
 export interface BackupContent {
   readonly hasKubernetes: boolean;
-  readonly samples: SnapshotNeeds;
+  readonly needs: SnapshotNeeds;
   /**
    * The value in which Kubernetes has published the certificate of its CA; undefined if there is none, or if it is
    * encrypted.
@@ -24,7 +24,7 @@ export interface BackupContent {
 /** Reads all values. @throws EtcdscopeError as the reader. */
 export async function inspectBackup({ reader }: FileSource, signal: AbortSignal): Promise<BackupContent> {
   return {
-    samples: await readSnapshotNeeds(reader, signal),
+    needs: await readSnapshotNeeds(reader, signal),
     hasKubernetes: (await namespaceKeys(reader, 'kube-system', '')).length > 0,
     publishedCa: await readPublishedCa(reader),
   };

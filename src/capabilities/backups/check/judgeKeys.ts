@@ -28,7 +28,7 @@ const maxNamed = 9;
  */
 export async function judgeKeys(
   backup: KeyspaceReader,
-  { samples: needs, hasKubernetes }: BackupContent,
+  { needs, hasKubernetes }: BackupContent,
   { keyFile, cluster }: Expectations,
   signal: AbortSignal,
 ): Promise<Judgment | undefined> {

@@ -23,7 +23,7 @@ import { withoutButtons } from '#report/reportView';
 import { inspectBackup, isOtherAuthority } from '../../backups/check/inspectBackup';
 import { findUsersFrom, listFaults } from '../../backups/rebuild/backupFaults';
 import { rebuildView } from '../../backups/rebuild/rebuildView';
-import { type SnapshotNeeds, findMissingKeys } from '../../backups/restoreGuide/snapshotNeeds';
+import { findMissingKeys, type SnapshotNeeds } from '../../backups/restoreGuide/snapshotNeeds';
 import { timeOfRevision } from '../../revisionTimes';
 import type { SurvivingFiles } from '../../source';
 import { listNames } from './repairCommand';
@@ -140,7 +140,7 @@ async function writeData(
   try {
     const apiServers = findApiServers(machines);
     const content = await inspectBackup(snapshot, signal);
-    const { hasKubernetes, samples } = content;
+    const { hasKubernetes, needs } = content;
     if (account.keys.total === 0 || (apiServers.length > 0 && !hasKubernetes)) {
       return refuseRepair('noData', ...names);
     }
@@ -154,10 +154,10 @@ async function writeData(
     });
     const time = await findTime(survivingFiles, revision, signal);
     return (
-      (await checkEncryptionKeys(session, apiServers, samples)) ?? {
+      (await checkEncryptionKeys(session, apiServers, needs)) ?? {
         file,
         minRevision: BigInt(account.revision) + bump,
-        needs: { bytes: (await stat(file)).size, release: account.release, keyNames: samples.keyNames },
+        needs: { bytes: (await stat(file)).size, release: account.release, keyNames: needs.keyNames },
         kept: {
           revision: account.revision,
           keys: account.keys.total,
@@ -192,13 +192,13 @@ async function findTime(
 async function checkEncryptionKeys(
   { openShell }: NodeSession,
   apiServers: readonly Machine[],
-  samples: SnapshotNeeds,
+  needs: SnapshotNeeds,
 ): Promise<RepairRefusal | undefined> {
   for (const { node } of apiServers) {
     const shell = await openShell(node.host);
     const read = await shell.run(writeScript(node, '', [...findEncryptionConfiguration, 'cat "$keys"']));
-    const configuration = read.isSuccess ? parseIfRequired(read.output, samples) : undefined;
-    const missing = configuration ? await findMissingKeys(samples, configuration) : samples.keyNames;
+    const configuration = read.isSuccess ? parseIfRequired(read.output, needs) : undefined;
+    const missing = configuration ? await findMissingKeys(needs, configuration) : needs.keyNames;
     if (missing.length > 0) {
       return { ...refuseRepair('missingKeys', ...missing), subject: node.host };
     }

@@ -36,19 +36,24 @@ export function backupTile(
   ];
   const tile = { title: l10n.t('Backups'), actions, checks: ['backups'] } as const;
   const found = health?.kind === 'examined' ? health.facts.backups : undefined;
-  const foundAt = health && found && found.status !== 'unknown' ? takenAtOf(health) : 0;
+  const foundAt = health && (found?.newest || found?.status === 'warning') ? takenAtOf(health) : 0;
+  const newest = found?.status === 'warning' ? undefined : found?.newest;
+  // A job can write each backup to the same name.
   const isSameFile =
-    found?.status === 'ok' && found.newest?.isExamined === false && found.newest.name === backupCheck?.summary;
+    newest?.isExamined === false &&
+    newest.name === backupCheck?.summary &&
+    (newest.time ?? Number.POSITIVE_INFINITY) <= backupCheck.at;
   if (backupCheck && (isSameFile || backupCheck.at > Math.max(foundAt, now - day))) {
     const level = backupCheck.level === 'bad' ? 'warning' : backupCheck.level;
     return savedTile(tile, { ...backupCheck, level, summary: undefined }, now, l10n.t('Verified'));
   }
   if (found && foundAt > 0) {
-    const time = found.newest?.time;
     const shown = { ...tile, age: ageText(foundAt, now), detail: found.sentence };
-    return found.status === 'ok' && time !== undefined
-      ? { ...shown, level: 'information', figure: l10n.t('Saved {0}', ageText(time, now)) }
-      : { ...shown, level: 'warning', figure: l10n.t('Needs attention') };
+    if (!newest) {
+      return { ...shown, level: 'warning', figure: l10n.t('Needs attention') };
+    }
+    const figure = newest.time === undefined ? l10n.t('Found') : l10n.t('Saved {0}', ageText(newest.time, now));
+    return { ...shown, level: 'information', figure };
   }
   return backup ? ownBackupTile(tile, backup, now) : emptyTile(tile);
 }

@@ -4,13 +4,13 @@ import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
 import { ageText, bytesText, firstNames, keysText, nameText, numberText, textLanguage } from '#report/messageText';
 import type { ReportTile, ReportView } from '#report/reportView';
 import { dateTimeText } from '#report/timeText';
-import { isCutOff } from '../../backups/status/statusReport';
+import { isCutOff, type StatusSubject } from '../../backups/status/statusReport';
 import { finderField, glanceSections, rareFinding } from '../overview/glance';
 import { encryptionTile, leftoversTile, upgradesTile } from '../overview/savedTiles';
 import type { ResultsOfCluster } from './savedResults';
 
 export interface FileKnowledge {
-  readonly subject?: { readonly name: string; readonly hasKubernetes?: boolean | undefined };
+  readonly subject: StatusSubject;
   readonly description: SnapshotDescription;
   /** When the file was last written, in milliseconds since 1970. A snapshot does not record when it was saved. */
   readonly modifiedAt: number | undefined;
@@ -26,7 +26,7 @@ export function fileOverview(status: ReportView, known: FileKnowledge): ReportVi
   if (isCutOff(description)) {
     return status;
   }
-  const hasKubernetes = known.subject?.hasKubernetes;
+  const hasKubernetes = known.subject.hasKubernetes;
   const objectTiles = [
     encryptionTile(kept, undefined, now),
     upgradesTile(kept, { kubernetes: true, etcd: false }, now),

@@ -12,5 +12,7 @@ export const backups = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
+  // Most results are unknown, because a check reads only small files. A newer file still ends the finding.
+  endsFinding: ({ newest }: BackupFacts) => newest !== undefined,
   evaluate: ({ backups: measured }): Evaluation<BackupFacts> => measured && { status: measured.status, measured },
 });

@@ -65,9 +65,10 @@ export type Check<Id extends string, Measures> = CheckTraits<Id, Measures> & {
 
 /** Returns the check, with the types of its id and its measures inferred. It runs once it is in `checkList`. */
 export function defineCheck<const Id extends string, Measures>(
-  check: CheckTraits<Id, Measures> & {
-    readonly evaluate: (facts: Omit<HealthFacts, FactsOfKeys>, thresholds: HealthThresholds) => Evaluation<Measures>;
-  },
+  check: CheckTraits<Id, Measures> &
+    Pick<Check<Id, Measures>, 'endsFinding'> & {
+      readonly evaluate: (facts: Omit<HealthFacts, FactsOfKeys>, thresholds: HealthThresholds) => Evaluation<Measures>;
+    },
 ): Check<Id, Measures> {
   return check;
 }
