@@ -56,7 +56,7 @@ describe('who may do what', () => {
     await answer('This can lock out clients', 'lab');
     await answer('The new password', 'correct-horse');
     await answer('Repeat the password', 'correct-horse');
-    await panelPage(page).getByText('Authentication is enabled', { exact: true }).waitFor();
+    await panelPage(page).getByText('Authentication is enabled', { exact: true }).first().waitFor();
     assert.match(await etcd.etcdctl(['--user', 'root:correct-horse', 'user', 'get', 'root']), /Roles: root/);
   });
 });
