@@ -19,6 +19,11 @@ export function hasOnlySettings(cluster: DiagnosedCluster): boolean {
   return !isAnySeen && listJudgements(cluster).length > 0;
 }
 
+/** Returns true if files of settings are all that was given, and none of them could be judged. */
+export function isNothingJudged(cluster: DiagnosedCluster): boolean {
+  return hasOnlySettings(cluster) && listJudgements(cluster).every(({ files }) => files.length === 0);
+}
+
 const maxNames = 6;
 
 function listText(names: readonly string[]): string {
@@ -34,6 +39,7 @@ const gapTexts: Readonly<Record<SettingsGap['id'], (names: string) => string>> =
       'Not checked as etcd would read it: {0}. That requires a whole configuration file, or a unit or a Pod that starts etcd without a shell.',
       names,
     ),
+  syntax: names => l10n.t('Not checked any further, because it is not valid YAML: {0}.', names),
   release: names => l10n.t('etcdscope does not know the settings of etcd {0}.', names),
 };
 

@@ -4,6 +4,7 @@ import type { Shape, ShapeType } from '#core/base/shape';
 import { type Diagnosis, diagnose } from '#core/diagnosis/diagnose';
 import { type Capability, field, inputOf, jsonFormat } from '../capability';
 import { diagnosisData } from './diagnosisData';
+import { listGaps } from './diagnosisVerdict';
 import { type DiagnosisButton, diagnosisView } from './diagnosisView';
 import { unreadLines } from './unreadSection';
 
@@ -26,7 +27,7 @@ export const diagnoseCapability: Capability<'diagnostics', ShapeType<typeof inpu
   needs: 'diagnostics',
   effect: 'reads',
   input,
-  run: async (diagnostics, { now }, { signal }) => {
+  run: async (diagnostics, { now }, { signal, completeness }) => {
     const diagnosis = await diagnose(diagnostics, { now: now === undefined ? undefined : Date.parse(now), signal });
     if (diagnosis.cluster.files.every(({ emptyNode }) => emptyNode)) {
       // The directory of a running member was found, although it could not be read.
@@ -35,6 +36,7 @@ export const diagnoseCapability: Capability<'diagnostics', ShapeType<typeof inpu
         inUse ?? new EtcdscopeError('input.noDiagnostics', { reasons: unreadLines(diagnosis).slice(0, 3).join(' ') })
       );
     }
+    completeness?.omit(...listGaps(diagnosis));
     return diagnosis;
   },
   report: diagnosis => diagnosisView(diagnosis),

@@ -14,7 +14,7 @@ import { isMajority } from '#core/health/memberState';
 import { millisecondsText, numberText } from '#report/messageText';
 import { goodIfSeen, type Verdict } from '#report/verdict';
 import { wordsOf } from './causeText';
-import { describeGaps, hasOnlySettings, listJudgements } from './checkedSettings';
+import { describeGaps, hasOnlySettings, isNothingJudged } from './checkedSettings';
 import { describeCause } from './describeCause';
 import { remarkTexts, symptomTexts } from './otherTexts';
 import { namesOfMembers } from './remedies';
@@ -195,6 +195,14 @@ function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
   );
 }
 
+/** Returns why a diagnosis can lack a fault that its input shows. */
+export function listGaps(diagnosis: Diagnosis): readonly string[] {
+  return presentItems([
+    isCut(diagnosis) && l10n.t('Some of the input was too large, or was cut off.'),
+    ...(isNothingJudged(diagnosis.cluster) ? describeGaps(diagnosis.cluster) : []),
+  ]);
+}
+
 /** Returns true if a limit or a broken archive has ended the reading of a file, or has left out members. */
 function isCut({ unread, cluster }: Diagnosis): boolean {
   const isAnyFileCut = unread.some(
@@ -206,11 +214,13 @@ function isCut({ unread, cluster }: Diagnosis): boolean {
 /** Returns the headline for settings without a problem that holds in every case. */
 function describeSettings(diagnosis: Diagnosis): string {
   const { cluster, remarks } = diagnosis;
-  const refusal = remarks.find(({ problem }) => problem && problem.effect !== 'ignored');
-  if (refusal) {
-    return remarkTexts[refusal.id](wordsOf(diagnosis, refusal)).title;
+  const mistake =
+    remarks.find(({ problem }) => problem && problem.effect !== 'ignored') ??
+    remarks.find(({ problem }) => problem && !problem.isCommon);
+  if (mistake) {
+    return remarkTexts[mistake.id](wordsOf(diagnosis, mistake)).title;
   }
-  if (listJudgements(cluster).every(({ files }) => files.length === 0)) {
+  if (isNothingJudged(cluster)) {
     return l10n.t('These settings could not be checked as etcd would read them');
   }
   return describeGaps(cluster).length > 0

@@ -28,7 +28,9 @@ export function minorsText(minors: readonly number[]): string {
 
 function typeText(type: string): string {
   const texts: Readonly<Record<string, string>> = {
-    text: l10n.t('one string, with quotes if it looks like a number or a boolean'),
+    text: l10n.t(
+      'one string, with commas between several URLs, and with quotes if it looks like a number or a boolean',
+    ),
     bool: l10n.t('true or false, without quotes in a configuration file'),
     int: l10n.t('a whole number without a unit, and without quotes in a configuration file'),
     duration: l10n.t('a duration with a unit, such as 5s or 10m'),
@@ -58,13 +60,15 @@ function adviseOnUnknown({ name, problem }: ProblemWords): string {
   return withSuggestion(l10n.t('Correct the name, or remove the setting.'), meant);
 }
 
+function adviseOnSyntax(): string {
+  return l10n.t(
+    'Check this line and the one before it for tabs, indentation, quotes and the space after the colon. A value that begins with * needs quotes.',
+  );
+}
+
 const problemTexts: Readonly<Record<SettingProblemId, (words: ProblemWords) => ProblemText>> = {
-  syntax: () => ({
-    fact: l10n.t('its configuration file is not valid YAML'),
-    remedy: l10n.t(
-      'Check this line and the one before it for tabs, indentation, quotes and the space after the colon.',
-    ),
-  }),
+  syntax: () => ({ fact: l10n.t('its configuration file is not valid YAML'), remedy: adviseOnSyntax() }),
+  manifestSyntax: () => ({ fact: l10n.t('its manifest is not valid YAML'), remedy: adviseOnSyntax() }),
   unknownFlag: words => ({
     fact: l10n.t('{0} has no flag {1}', words.etcd, words.name),
     remedy: adviseOnUnknown(words),

@@ -5,6 +5,7 @@ import type { Evidence } from './evidence';
 export type SettingProblemId =
   // The form of a file or of a command.
   | 'syntax'
+  | 'manifestSyntax'
   | 'unknownFlag'
   | 'strayWord'
   | 'missingValue'
@@ -66,7 +67,7 @@ export interface SettingProblem extends FoundProblem {
 
 /** What could not be judged. `name` is the file, the setting or the release, and is hostile text. */
 export interface SettingsGap {
-  readonly id: 'file' | 'value' | 'command' | 'form' | 'release';
+  readonly id: 'file' | 'value' | 'command' | 'form' | 'syntax' | 'release';
   readonly name: string;
 }
 

@@ -1,6 +1,7 @@
 /** What a real etcd cannot judge on loopback addresses: the forms of files, the sentences, and real installations. */
 
 import assert from 'node:assert/strict';
+import { listGaps } from '#capabilities/diagnosis/diagnosisVerdict';
 import { diagnoseCapability } from '#capabilities/diagnosis/index';
 import { textOfReport } from '#report/writers/reportText';
 import { diagnoseTexts, filesOfCase, printDiagnosis, type Texts, truths } from '#test/support/troubleCases';
@@ -104,6 +105,36 @@ describe('the diagnosis of settings', () => {
       ['unknownFlag 4'],
     ]);
     assert.match((await verdictOf({ ...texts, ...version('3.6.99') })).sentence, /^Probably: /);
+  });
+
+  it('names the line at which a manifest or a configuration file is not valid YAML', async () => {
+    const pod =
+      'apiVersion: v1\nkind: Pod\nspec:\n  containers:\n  - command:\n    - etcd\n    - --name=a\n   - --data-dir=/d\n';
+    assert.deepEqual(await findingsOf({ 'etcd.yaml': pod }), ['manifestSyntax 8']);
+    assert.deepEqual(await findingsOf({ 'etcd.yaml': pod.replace('=a', '={{ name }}') }), []);
+    assert.deepEqual(await findingsOf({ 'manifests/etcd.yaml': pod }), ['manifest-invalid 8']);
+
+    const texts = { 'etcd.conf.yml': `${faultless}initial-cluster-token: *TOPSECRET1\n` };
+    assert.deepEqual(await findingsOf(texts), ['syntax 6']);
+    assert.doesNotMatch(await reportOf(texts), /TOPSECRET|Checked in etcd/);
+    const withAnchor = `${faultless.replace('name: alpha', 'name: &own alpha')}initial-cluster-token: *own\n`;
+    assert.deepEqual(await findingsOf({ 'etcd.conf.yml': withAnchor }), []);
+  });
+
+  it('names a second mistake beside a misspelled flag, unless the spelling is its cause', async () => {
+    const withFlags = (flags: string) => findingsOf({ 'etcd.service': unit(`ExecStart=/usr/bin/etcd ${flags}`) });
+    assert.deepEqual(await withFlags('--snapshot-cout=1 --heartbeat-interval=500'), [
+      'unknownFlag 4',
+      'electionTooShort 4',
+    ]);
+    assert.deepEqual(await withFlags('--election-timout=5000 --heartbeat-interval=500'), ['unknownFlag 4']);
+  });
+
+  it('is incomplete if it could judge nothing', async () => {
+    const gapsOf = async (command: string) =>
+      listGaps(await diagnoseTexts({ 'etcd.service': unit(`ExecStart=${command}`) }));
+    assert.match(String(await gapsOf('/bin/sh -c "etcd --data-dir=/data"')), /^Not checked as etcd would read it/);
+    assert.deepEqual(await gapsOf('/usr/bin/etcd --data-dir=/data'), []);
   });
 
   it('names what systemd ignores', async () => {

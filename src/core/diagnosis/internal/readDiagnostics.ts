@@ -186,17 +186,13 @@ async function readText(
   const metrics = readMetrics(name, otherLines);
   const [settings, ...ofOthers] = metrics ? [] : readSettings(name, otherLines);
   const isWhole = runs.length === 0 && start.length <= maxManifest;
-  const source = isWhole
-    ? readSource(
-        name,
-        Buffer.from(start, 'latin1')
-          .toString()
-          .replace(/^\uFEFF/, ''),
-      )
-    : undefined;
+  const manifest = settings && /(?:^|\/)manifests\/[^./][^/]*$/.test(name) ? readManifest(name, start) : undefined;
+  // A manifest in the folder of a kubelet has a cause of its own for a syntax error.
+  const isJudged = isWhole && !manifest?.syntaxError;
+  const source = isJudged ? readSource(name, new TextDecoder().decode(Buffer.from(start, 'latin1'))) : undefined;
   const parts = {
     programs: programs.length > 0 && !metrics ? programs : undefined,
-    manifest: settings && /(?:^|\/)manifests\/[^./][^/]*$/.test(name) ? readManifest(name, start) : undefined,
+    manifest,
     settings:
       settings ?? (source && { file: name, kind: source.kind === 'pod' ? 'manifest' : source.kind, settings: [] }),
     source,

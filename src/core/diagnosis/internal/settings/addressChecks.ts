@@ -73,7 +73,7 @@ export const advertisedClientUrls: Check = given => {
   const setting = findActive(given, 'listen-client-urls');
   // A configuration file keeps the default, and a proxy advertises nothing.
   const isRequired = given.form !== 'file' && effectiveValue(given, 'proxy', 'off') === 'off';
-  const isMissing = given.isComplete && !given.values.has('advertise-client-urls');
+  const isMissing = isOff(given, 'advertise-client-urls') && !given.values.has('advertise-client-urls');
   return [
     setting && isRequired && isMissing && refuse('requires', setting, writtenName(given, 'advertise-client-urls')),
   ];

@@ -45,6 +45,8 @@ export interface GivenSettings {
   readonly values: ReadonlyMap<string, GivenSetting>;
   /** True if a setting that is absent has its default. */
   readonly isComplete: boolean;
+  /** The flags that misspelled ones probably stand for. That these are absent is no second mistake. */
+  readonly meant?: ReadonlySet<string>;
 }
 
 /** etcd reads these outside of its flags. */
@@ -65,7 +67,7 @@ export function takeSettings(launch: Launch, release: Release): TakenSettings {
     const form = flags.values.size > 0 ? 'flag' : 'variable';
     flags.readVariables(launch);
     const isComplete = launch.gaps.length === 0 && flags.isComplete;
-    return { given: { release, form, values: flags.values, isComplete }, problems: flags.problems };
+    return { given: { release, form, values: flags.values, isComplete, meant: flags.meant }, problems: flags.problems };
   }
   const file = new SettingsReader(release);
   if (configuration) {
@@ -108,6 +110,7 @@ function listOverridden(
 class SettingsReader {
   readonly values = new Map<string, GivenSetting>();
   readonly problems: FoundProblem[] = [];
+  readonly meant = new Set<string>();
   isComplete = true;
 
   constructor(private readonly release: Release) {}
@@ -139,9 +142,7 @@ class SettingsReader {
       if (joined === undefined && !rest[0]?.text.startsWith('-')) {
         rest.shift();
       }
-      // A misspelled flag is also missing, which is no second mistake.
-      this.isComplete &&= flagTable.isInAnyRelease(name);
-      this.report('unknownFlag', 'refused', written, word, { detail: flagTable.suggest(name) });
+      this.reportUnknownFlag(word, name);
       return;
     }
     if (type === 'obsolete') {
@@ -154,6 +155,16 @@ class SettingsReader {
     } else {
       this.setText(name, type, written, value, word);
     }
+  }
+
+  private reportUnknownFlag(word: Word, name: string): void {
+    const meant = flagTable.suggest(name);
+    if (meant === undefined) {
+      this.isComplete &&= flagTable.isInAnyRelease(name);
+    } else {
+      this.meant.add(meant);
+    }
+    this.report('unknownFlag', 'refused', `--${name}`, word, { detail: meant });
   }
 
   readVariables({ variables, words }: Launch): void {

@@ -93,8 +93,10 @@ function judgeLaunch(launch: Launch, version: string | undefined): SettingsJudge
     return newest ? { ...newest, minors, isOfAllReleases: minors.length === releases.length } : [];
   });
   const isBeyondTables = releases.every(({ minor, patch }) => patch > (newestPatches.get(minor) ?? 0));
+  const invalid = launch.sources.filter(source => 'syntaxError' in source).map(({ file }) => file);
+  const valid = launch.sources.map(({ file }) => file).filter(file => !invalid.includes(file));
   return {
-    files: releases.length > 0 ? launch.sources.map(({ file }) => file) : [],
+    files: releases.length > 0 ? valid : [],
     version: parseEtcdRelease(version ?? '') && version,
     minors: releases.map(({ minor }) => minor),
     problems: problems
@@ -103,6 +105,7 @@ function judgeLaunch(launch: Launch, version: string | undefined): SettingsJudge
     gaps: presentItems<SettingsGap>([
       isBeyondTables && { id: 'release', name: version ?? '' },
       ...launch.gaps,
+      ...invalid.map(name => ({ id: 'syntax', name }) as const),
       ...[...new Set(results.flatMap(({ unknown }) => unknown))].map(name => ({ id: 'value', name }) as const),
     ]),
   };

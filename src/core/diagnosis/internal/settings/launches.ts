@@ -24,7 +24,7 @@ export interface Launch {
   readonly variables: readonly (Assignment & { readonly isReferenced?: boolean })[];
   /** Absent if etcd reads none, or if that file was not given. */
   readonly configuration?: ConfigurationSource | undefined;
-  /** What systemd ignores. */
+  /** What systemd ignores, or the kubelet refuses. */
   readonly problems: readonly FoundProblem[];
   /** With any gap, a setting that is absent here can still be set. */
   readonly gaps: readonly SettingsGap[];
@@ -43,7 +43,11 @@ export function listLaunches(sources: readonly SettingsSource[]): readonly Launc
     .filter(source => source.kind === 'pod')
     .map((pod): Launch => {
       const gaps = pod.hasOtherVariables ? [{ id: 'value', name: 'envFrom' } as const] : [];
-      return { sources: [pod], words: pod.words, variables: pod.variables, problems: [], gaps, version: pod.version };
+      const { words, variables, version, syntaxError } = pod;
+      const problems = presentItems<FoundProblem>([
+        syntaxError && { id: 'manifestSyntax', effect: 'refused', name: '', lines: [syntaxError] },
+      ]);
+      return { sources: [pod], words, variables, problems, gaps, version };
     });
   const ofUnits = unitGroups.flatMap(group => launchUnit(group, environments) ?? []);
   const withCommands = [...ofPods, ...ofUnits].map(launch => addConfiguration(launch, configurations));

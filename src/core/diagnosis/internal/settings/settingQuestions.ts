@@ -10,7 +10,7 @@ export type Check = (given: GivenSettings) => readonly (FoundProblem | false | u
 
 /** Returns the value of a setting, or its default; undefined if that is unknown. */
 export function effectiveValue(
-  { values, isComplete }: GivenSettings,
+  { values, isComplete, meant }: GivenSettings,
   name: string,
   byDefault = '',
 ): string | undefined {
@@ -18,7 +18,7 @@ export function effectiveValue(
   if (setting) {
     return setting.value;
   }
-  return isComplete ? byDefault : undefined;
+  return isComplete && !meant?.has(name) ? byDefault : undefined;
 }
 
 /** Returns true if a setting is known to be empty or false. */

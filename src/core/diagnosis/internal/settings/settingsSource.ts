@@ -45,6 +45,8 @@ export interface PodSource {
   /** True if it takes variables from a ConfigMap or a Secret as a whole. */
   readonly hasOtherVariables: boolean;
   readonly version: string | undefined;
+  /** If present, nothing else was read. */
+  readonly syntaxError?: Evidence;
 }
 
 /** A value of YAML 1.1. `other` is a value with a tag or an alias, which is not judged. */

@@ -1,6 +1,6 @@
 /** Reads the configuration file of etcd, and the command of etcd in a Pod. */
 
-import { isMap, isNode, isScalar, isSeq, LineCounter, Scalar, type YAMLMap } from 'yaml';
+import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, Scalar, visit, type YAMLMap } from 'yaml';
 import { readYamlDocuments, YamlNestingError } from '../../../base/yamlDocuments';
 import { parseGoInteger } from './goValues';
 import {
@@ -32,15 +32,19 @@ export function readYamlSource(file: string, text: string): PodSource | Configur
   const [document, second] = parse(text, lines);
   const placeAt = (offset = 0) => ({ file, line: lines.linePos(offset).line });
   const locate: Locate = node => placeAt(isNode(node) ? node.range?.[0] : 0);
-  const [error] = document?.errors ?? [];
-  if (error && !isPod) {
+  const errorOffset = document && findSyntaxError(document);
+  if (errorOffset !== undefined) {
     // A quote that is not closed is noticed at the end of the text.
-    const place = placeAt(Math.min(error.pos[0], text.trimEnd().length - 1));
+    const place = placeAt(Math.min(errorOffset, text.trimEnd().length - 1));
     const syntaxError = evidenceAt(place, text.split('\n')[place.line - 1]?.trim() ?? '');
-    return { kind: 'configuration', file, fields: [], syntaxError };
+    if (!isPod) {
+      return { kind: 'configuration', file, fields: [], syntaxError };
+    }
+    const unread = { words: [], variables: [], hasOtherVariables: false, version: undefined };
+    return isManifestFile(file, text) ? { kind: 'pod', file, ...unread, syntaxError } : undefined;
   }
   // Several documents are a paste, or the files of several members.
-  if (error || !isMap(document?.contents) || isMap(second?.contents)) {
+  if (!isMap(document?.contents) || isMap(second?.contents)) {
     return undefined;
   }
   return isPod
@@ -58,6 +62,27 @@ function parse(text: string, lines: LineCounter): ReturnType<typeof readYamlDocu
     }
     throw error;
   }
+}
+
+/** Returns the offset of the first error. A value that begins with `*` is one, unless it names an anchor. */
+function findSyntaxError(document: Document): number | undefined {
+  let offset = document.errors[0]?.pos[0];
+  const anchors = new Set<string>();
+  visit(document, {
+    Alias: (_key, { source, range }) => {
+      offset ??= anchors.has(source) ? undefined : range?.[0];
+    },
+    Value: (_key, { anchor }) => {
+      anchors.add(anchor ?? '');
+    },
+  });
+  return offset;
+}
+
+/** A paste or a template is not valid YAML either, although the real file can be. */
+function isManifestFile(file: string, text: string): boolean {
+  const hasOtherText = /\{[{%]|^\S*[$#] (?:cat|sudo|kubectl) /m.test(text);
+  return /\.ya?ml$/.test(file) && /^kind: ?"?Pod\b/m.test(text) && !hasOtherText;
 }
 
 /** k3s, Patroni and charts have files with some of the same keys, and a paste has lines of a terminal between them. */
