@@ -6,6 +6,7 @@ import { isIncompleteAt, type KeyspaceReader } from '../keyspace/keyspaceReader'
 import { keyText } from '../keyspace/keyText';
 import { walkValues } from '../keyspace/walkValues';
 import { type Registries, registryPrefixes } from '../kubernetes/registryPath';
+import { secretsPrefixes } from './auditableResources';
 import {
   type AuditedObject,
   type AuditFinding,
@@ -51,6 +52,8 @@ export interface AuditOptions {
    */
   readonly configuration?: EncryptionConfiguration;
   readonly policy?: EncryptionPolicy;
+  /** True to leave out the Secrets, even if a prefix or a wildcard covers them. */
+  readonly omitsSecrets?: boolean;
   /** How many values to decrypt, to prove that the keys of the configuration are correct: `sample` by default. */
   readonly verify?: Verification;
   /**
@@ -126,7 +129,9 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
   );
   let state = { revision: revision ?? 0n, moves: 0 };
   let lacksValues = false;
-  const walk = { revision, signal, sharesMemory: true, allowsMissingValues: true };
+  const { omitsSecrets } = options;
+  const except = omitsSecrets ? secretsPrefixes(found) : [];
+  const walk = { revision, signal, except, sharesMemory: true, allowsMissingValues: true };
   for await (const page of walkValues(reader, prefixes, walk)) {
     state = page;
     const keyValues = page.keyValues.filter(({ isValueMissing }) => !isValueMissing);
@@ -161,7 +166,7 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
   const earlier =
     options.includesOlderRevisions === false
       ? undefined
-      : await countEarlierPlaintext(reader, all, { prefixes, revision: state.revision, resourceOf, signal });
+      : await countEarlierPlaintext(reader, all, { prefixes, except, revision: state.revision, resourceOf, signal });
   const registries = new Set(
     all.flatMap(({ directories }) => directories.flatMap(key => registryOf(key, found) ?? [])),
   );
@@ -189,6 +194,7 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
     logged,
     isIncomplete,
     hasOtherRegistries,
+    omitsSecrets,
   });
 }
 

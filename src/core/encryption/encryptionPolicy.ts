@@ -14,7 +14,7 @@ import { groupResourceFrom, isNeverEncrypted } from './encryptionConfiguration';
  */
 export type EncryptionPolicy = Readonly<Record<string, readonly string[]>>;
 
-/** A policy as a user writes it. `"secrets": false` takes away the rule that {@link resolvePolicy} would add. */
+/** A policy as a user writes it. `"secrets": false` excludes the Secrets. */
 export type WrittenPolicy = Readonly<Record<string, readonly string[] | false>>;
 
 /** Returns true for a rule of a {@link WrittenPolicy}. Only Secrets can be excluded, because only they are implied. */

@@ -125,10 +125,10 @@ describe('encryption at rest', function () {
     assert.equal(await exportAudit(audit), false);
   });
 
-  it('judges nothing where there is nothing', async () => {
+  it('judges the Secrets also if only a different resource was chosen', async () => {
     const { level, sentence } = await judge({ prefixes: [bytesFromText('/registry/nothing/')] });
-    assert.equal(level, 'information');
-    assert.match(sentence, /have no objects/);
+    assert.equal(level, 'bad');
+    assert.match(sentence, /^Not encrypted: \d+ of \d+ Secrets/);
   });
 
   it('shows the bytes of an encrypted and of a plaintext value', async () => {

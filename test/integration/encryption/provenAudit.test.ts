@@ -66,14 +66,17 @@ describe('an audit', function () {
   it('covers the Secrets beside any policy, unless the policy excludes them', () =>
     withEtcd({}, async started => {
       const { put, audit } = prepare(started);
-      const { seal } = await writeConfiguration('aescbc', [ownKey], 'configmaps');
+      const { option, seal } = await writeConfiguration('aescbc', [ownKey], 'configmaps');
       await put(seal('/registry/configmaps/shop/web'), { key: '/registry/secrets/shop/db', value: secret });
 
       for (const policy of ['{"configmaps":["aescbc"]}', '{"configmaps":[],"*.apps":[]}', '{"*.":[]}']) {
         assert.match(await audit('--policy', policy), /^1 [^✓]*✕ Not encrypted: 1 Secret/, policy);
       }
-      const excluded = await audit('--policy', '{"configmaps":["aescbc"],"secrets":false}');
-      assert.match(excluded, /^0 [^✕]*Secrets were not audited, because the policy excludes them/);
+      // The last two make the audit read all keys of the API server.
+      for (const resource of ['configmaps', '*.', 'pods']) {
+        const excluded = await audit('--policy', `{"${resource}":["aescbc"],"secrets":false}`, option);
+        assert.match(excluded, /^0 [^✕]*Secrets were not audited, because the policy excludes them[^✕]*$/);
+      }
       for (const policy of ['{"secrets":false}', '{"configmaps":false,"secrets":[]}']) {
         assert.match(await audit('--policy', policy), /^2 /, policy);
       }

@@ -45,7 +45,7 @@ const isPolicy: Shape<WrittenPolicy> = (value): value is WrittenPolicy =>
 const input = inputOf({
   policy: field.json(
     l10n.t(
-      'The resources that must be encrypted, each with the permitted providers: {0}. Secrets are included unless it has {1}. What the EncryptionConfiguration encrypts is always included.',
+      'The resources that must be encrypted, each with the permitted providers: {0}. Secrets are included unless it has {1} beside a different resource. What the EncryptionConfiguration encrypts is always included.',
       '{"secrets":["kms v2"]}',
       '"secrets":false',
     ),
@@ -99,7 +99,8 @@ async function audit(source: Source, given: AuditInput, context: RunContext): Pr
   const { copy, previous, tool = 'etcdscope', rows = new AuditRows() } = given;
   const startedAt = new Date();
   const reader = auditedReader(source);
-  const policy = resolvePolicy(given.policy ?? encryptionPolicy);
+  const written = given.policy ?? encryptionPolicy;
+  const policy = resolvePolicy(written);
   const planned = given.request ?? (await planAudit(source, policy, given.etcdPrefixes));
   const { configurationFile: path, logFolder } = planned;
   const configuration = path === undefined ? undefined : await readConfiguration(path, reader);
@@ -111,6 +112,7 @@ async function audit(source: Source, given: AuditInput, context: RunContext): Pr
     registries,
     configuration,
     policy,
+    omitsSecrets: written?.secrets === false && !encryptsResource(configuration, 'secrets'),
     logFolder,
     verify: request.decryptsAll ? 'all' : 'sample',
     isFreshCopy: copy && true,

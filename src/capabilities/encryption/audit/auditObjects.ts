@@ -1,7 +1,6 @@
 import { latin1FromBytes, textFromBytes } from '#core/base/bytes';
 import { type AuditOptions, auditEncryption } from '#core/encryption/auditEncryption';
 import type { AuditedObject, AuditReport } from '#core/encryption/auditReport';
-import { policyRuleFor } from '#core/encryption/encryptionPolicy';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { describeRegistryKey, type Registries } from '#core/kubernetes/registryPath';
@@ -28,10 +27,10 @@ export async function auditObjects(
     readonly registries?: Registries;
   },
 ): Promise<AuditedObjects> {
-  const { prefixes, configuration, policy } = options;
+  const { prefixes, configuration, omitsSecrets } = options;
   const context = { isExpected: expectationOf(configuration), hasConfiguration: configuration !== undefined };
   const registries = [...(reader.etcdPrefixes ?? []), ...(options.registries?.found ?? [])];
-  const includesSecrets = prefixes.some(prefix => includesSecretsOf(prefix, registries));
+  const includesSecrets = !omitsSecrets && prefixes.some(prefix => includesSecretsOf(prefix, registries));
   const plaintextSecrets: string[] = [];
   const report = await auditEncryption(reader, {
     ...options,
@@ -48,7 +47,7 @@ export async function auditObjects(
   return {
     ...context,
     report,
-    omitsSecrets: !includesSecrets && policy !== undefined && !policyRuleFor('secrets', policy),
+    omitsSecrets,
     plaintextSecrets: includesSecrets ? plaintextSecrets.sort() : undefined,
   };
 }

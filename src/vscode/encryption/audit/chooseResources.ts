@@ -3,7 +3,7 @@ import type * as vscode from 'vscode';
 import { type AuditRequest, auditedReader } from '#capabilities/encryption/index';
 import { equalBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
-import { type AuditableResource, findResources, secretsPrefixes } from '#core/encryption/auditableResources';
+import { type AuditableResource, findResources } from '#core/encryption/auditableResources';
 import { policyPrefixes, policyRuleFor, resolvePolicy } from '#core/encryption/encryptionPolicy';
 import { findRegistries } from '#core/health/findRegistries';
 import { type Registries, registryPrefixes } from '#core/kubernetes/registryPath';
@@ -25,21 +25,22 @@ export async function chooseResources(
   let registries: Registries = { found: [], isComplete: false };
   let ofPolicy: readonly string[] = [];
   const policy = resolvePolicy(connections.find(request.connectionId)?.configuration.encryptionPolicy);
-  const coversSecrets = policyRuleFor('secrets', policy) !== undefined;
   const isChosen = (item: ResourceItem) =>
     policyRuleFor(item.label, policy) !== undefined ||
     item.prefixes.some(prefix => request.prefixes.some(wanted => equalBytes(wanted, prefix)));
   const listItems = async () => {
     const reader = auditedReader(await auditedSource(connections, request.connectionId));
     registries = await findRegistries(reader);
-    const all = itemsOf((await findResources(reader, registries)).resources, registries.found);
-    const items = all.filter(({ label }) => !coversSecrets || label !== 'secrets');
+    const items = itemsOf((await findResources(reader, registries)).resources);
     ofPolicy = items.filter(isResource).flatMap(({ label }) => (policyRuleFor(label, policy) ? [label] : []));
     return items.map(item => (isResource(item) ? { ...item, picked: isChosen(item) } : item));
   };
   const chosen = await pickSeveral(listItems(), {
     title: l10n.t('Audit Encryption at Rest'),
-    placeholder: describeChoice(coversSecrets, request),
+    placeholder:
+      request.configurationFile === undefined
+        ? l10n.t('Choose the resources to audit in addition to the Secrets')
+        : l10n.t('Choose the resources to audit in addition to those that the EncryptionConfiguration encrypts'),
     ignoreFocusOut: true,
   });
   if (!chosen) {
@@ -52,23 +53,11 @@ export async function chooseResources(
     const needed = (await policyPrefixes(reader, policy, registries)).prefixes;
     prefixes.push(...needed.filter(prefix => !prefixes.some(each => equalBytes(each, prefix))));
   }
-  return prefixes.length === 0 && !coversSecrets ? undefined : { ...request, prefixes, registries };
+  return { ...request, prefixes, registries };
 }
 
-function describeChoice(coversSecrets: boolean, { configurationFile }: AuditRequest): string {
-  if (configurationFile !== undefined) {
-    return l10n.t('Choose the resources to audit in addition to those that the EncryptionConfiguration encrypts');
-  }
-  return coversSecrets
-    ? l10n.t('Choose the resources to audit in addition to the Secrets')
-    : l10n.t('Choose the resources to audit');
-}
-
-/** Returns the items of the list: Secrets first, then resources that often contain secrets, then all others. */
-function itemsOf(
-  resources: readonly AuditableResource[],
-  registries: readonly string[],
-): readonly (ResourceItem | vscode.QuickPickItem)[] {
+/** Returns the items of the list: resources that often contain secrets first. Only a policy decides about Secrets. */
+function itemsOf(resources: readonly AuditableResource[]): readonly (ResourceItem | vscode.QuickPickItem)[] {
   const item = ({ name, prefix, count, registry }: AuditableResource): ResourceItem => ({
     label: shortened(name),
     description: presentItems([
@@ -78,14 +67,11 @@ function itemsOf(
     ]).join(' · '),
     prefixes: [prefix],
   });
-  const secrets = resources.filter(isSecrets);
-  const count = secrets.reduce((sum, secret) => sum + secret.count, 0);
   const rest = resources.filter(resource => !isSecrets(resource));
   const isFirst = ({ name, isCustom }: AuditableResource) => name === 'configmaps' && !isCustom;
   const custom = rest.filter(({ isCustom }) => isCustom);
   const builtIn = rest.filter(resource => !resource.isCustom && !isFirst(resource));
   return presentItems([
-    { label: 'secrets', description: numberText(count), prefixes: secretsPrefixes(registries) },
     ...rest.filter(isFirst).map(item),
     custom.length > 0 && separator(l10n.t('Custom Resources')),
     ...custom.map(item),

@@ -33,6 +33,7 @@ export interface Audited {
   readonly isIncomplete?: boolean;
   /** True if the search for API servers ended early. */
   readonly hasOtherRegistries?: boolean;
+  readonly omitsSecrets?: boolean | undefined;
   readonly logged?: LoggedPlaintext;
   readonly policy?: PolicyResult;
 }
@@ -79,7 +80,10 @@ export function findingsOf(audited: Audited): readonly AuditFinding[] {
     weakChoices,
     unusedKeys,
   ];
-  return questions.flatMap(question => question(audited)).toSorted((a, b) => gravity[a.severity] - gravity[b.severity]);
+  return questions
+    .flatMap(question => question(audited))
+    .filter(({ resource }) => !audited.omitsSecrets || resource !== 'secrets')
+    .toSorted((a, b) => gravity[a.severity] - gravity[b.severity]);
 }
 
 function incompleteSource({ isIncomplete }: Audited): readonly AuditFinding[] {
@@ -274,12 +278,14 @@ function notCovered({ configuration, tallies }: Audited): readonly AuditFinding[
  * Reports keys that no object uses, except the first key of each entry, which encrypts new writes. Keys of different
  * entries are distinct even if they have the same name.
  */
-function unusedKeys({ configuration, tallies, scope }: Audited): readonly AuditFinding[] {
+function unusedKeys({ configuration, tallies, scope, omitsSecrets }: Audited): readonly AuditFinding[] {
   const used = new Set(
     tallies.flatMap(tally => tally.tallies().flatMap(({ candidates }) => candidates.map(candidateId))),
   );
   return (configuration?.entries ?? []).flatMap(({ resources, providers }) => {
-    const isProven = resources.every(resource => wasFullyAudited(resource, scope));
+    const isProven = resources.every(
+      resource => wasFullyAudited(resource, scope) && !(omitsSecrets && covers(resource, 'secrets')),
+    );
     return providers
       .flatMap((provider, place) => (place === 0 ? keysOf(provider).slice(1) : keysOf(provider)))
       .filter(({ id }) => !used.has(id))

@@ -10,6 +10,8 @@ import type { ResourceTally } from './resourceTally';
 export interface EarlierOptions extends CallOptions {
   /** The audited prefixes. */
   readonly prefixes: readonly Uint8Array[];
+  /** The prefixes that were left out of those. */
+  readonly except: readonly Uint8Array[];
   /** The audited revision. */
   readonly revision: bigint;
   /** Returns the resource for a prefix that no longer contains any objects. */
@@ -57,7 +59,7 @@ export async function countEarlierPlaintext(
 /** Returns the audited parts of the resources' directories, without overlaps. */
 function rangesToCheck(
   tallies: readonly ResourceTally[],
-  { prefixes, resourceOf }: EarlierOptions,
+  { prefixes, except, resourceOf }: EarlierOptions,
 ): readonly ResourceRange[] {
   const found = tallies.flatMap(tally => tally.directories.map(directory => ({ tally, directory })));
   const audited = found
@@ -71,6 +73,7 @@ function rangesToCheck(
   // All objects of a resource may have been deleted.
   const empty = prefixes
     .filter(prefix => prefix.length > 0 && !found.some(({ directory }) => overlap(prefix, directory)))
+    .filter(prefix => !except.some(omitted => overlap(prefix, omitted)))
     .map(prefix => ({ resource: resourceOf(prefix), prefix }));
   return [...audited, ...empty].filter(
     ({ prefix }, index, all) =>
