@@ -15,8 +15,9 @@ export function judgeAgeOfFile(row: BackupRow, { time, checks }: Examination, ma
   if (time !== undefined) {
     return judgeAge(time, maxAge, l10n.t('by its content'));
   }
-  const byFile =
-    row.time === undefined ? undefined : judgeAge(row.time, maxAge, l10n.t('by the name or the date of its file'));
+  const isNamed = findNamedSpan(row.name, row.time ?? 0) !== undefined;
+  const basis = isNamed ? l10n.t('by the name and the date of its file') : l10n.t('by the date of its file');
+  const byFile = row.time === undefined ? undefined : judgeAge(row.time, maxAge, basis);
   if (byFile && (byFile.level !== 'good' || isRecentByName(row, maxAge))) {
     return byFile;
   }

@@ -45,7 +45,7 @@ async function describeAge(
   if (ofContent === undefined && !findNamedSpan(basename(path), time)) {
     return l10n.t('Its age is unknown. Its file is {age} old, but a copy renews that date.', { age });
   }
-  const basis = ofContent === undefined ? l10n.t('by the name or the date of its file') : l10n.t('by its content');
+  const basis = ofContent === undefined ? l10n.t('by the name and the date of its file') : l10n.t('by its content');
   return l10n.t('It is {age} old, {basis}.', { age, basis });
 }
 

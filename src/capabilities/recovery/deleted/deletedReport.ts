@@ -4,6 +4,7 @@ import { keyText } from '#core/keyspace/keyText';
 import { buildTable } from '#report/buildTable';
 import { userWords } from '#report/changeWords';
 import { keyEndText } from '#report/keyEndText';
+import { type KubernetesPresence, withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { durationText, keysText, nameText, shortened } from '#report/messageText';
 import { type Prose, prose, type ReportSection, type ReportView } from '#report/reportView';
 import { revisionText } from '#report/revisionText';
@@ -28,6 +29,7 @@ export interface DeletedKeys extends SelectedDeletions {
   readonly before?: MomentBefore | undefined;
   /** Absent in a tab, which writes no JSON. */
   readonly keyList?: DeletedKeyList;
+  readonly hasKubernetes?: KubernetesPresence;
 }
 
 /** Deleted keys in key order, and the source that has their values. */
@@ -148,10 +150,10 @@ function commandSections(result: DeletedKeys): readonly ReportSection[] {
   }
   if ((sources[0].history?.since ?? 0n) > 1n && !source.isKine) {
     steps.push(
-      l10n.t(
-        'For earlier deletions, add {0} with a write-ahead log or a snapshot, or run {1}.',
-        '--from FILE',
-        'etcdscope changes --audit-log FILE',
+      withKubernetesAdvice(
+        result.hasKubernetes,
+        l10n.t('For earlier deletions, add {0} with a write-ahead log or a snapshot.', '--from FILE'),
+        l10n.t('With an audit log of Kubernetes, run {0}.', 'etcdscope changes --audit-log FILE'),
       ),
     );
   }

@@ -8,6 +8,7 @@ import { sshHosts } from '#report/connectionConfiguration';
 import { prefixFromInput } from '#report/keyInput';
 import { shortened } from '#report/messageText';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
+import { detectKubernetes } from '../../detectKubernetes';
 import { isNamed } from '../../keyContent';
 import { prefixesOfSources } from '../../knownRegistries';
 import { pageFields } from '../../listed';
@@ -121,14 +122,16 @@ async function searchForCommand(
   const only = findOnlySource(rows);
   const origin = only === search.sources[0] ? source : file;
   const keys = rows.flatMap(row => row.keys);
+  const isCompacted = (search.sources[0].history?.since ?? 0n) > 1n;
   // The steps take a request to each member, and many lines.
-  const needsLog = rows.length === 0 && !hint && !existing && (search.sources[0].history?.since ?? 0n) > 1n;
-  const [copy, before, keyList] = await Promise.all([
+  const needsLog = rows.length === 0 && !hint && !existing && isCompacted;
+  const [copy, before, keyList, hasKubernetes] = await Promise.all([
     needsLog ? readLogCopy(source, context) : undefined,
     only && origin && findMomentBefore(origin, keys, context),
     listDeletedKeys(source, search, selection, context),
+    isCompacted ? detectKubernetes(source) : undefined,
   ]);
-  return { ...found, copy, before, keyList };
+  return { ...found, copy, before, keyList, hasKubernetes };
 }
 
 function parseSelection(

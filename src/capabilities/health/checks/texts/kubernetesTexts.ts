@@ -249,8 +249,11 @@ export function secretsText({
   if (hasOtherRegistries) {
     return l10n.t('There can be Secrets of API servers that were not found');
   }
+  if (count === 0) {
+    return l10n.t('There are no Secrets');
+  }
   if (sampled === count) {
-    return count === 0 ? l10n.t('There are no Secrets') : l10n.t('All {count} Secrets are encrypted', counts);
+    return count === 1 ? l10n.t('The only Secret is encrypted') : l10n.t('All {count} Secrets are encrypted', counts);
   }
   return sampled === 0
     ? l10n.t('None of the {count} Secrets could be read in time', counts)
