@@ -107,7 +107,7 @@ for (const isEncrypted of [false, true]) {
       const file = join(temporaryFolder(), 'backup.db');
       await etcd.etcdctl(['snapshot', 'save', file]);
       const { stdout } = await runCommandLine(['snapshot', 'check', file, ...keys()]);
-      assert.match(stdout, isEncrypted ? /The given keys decrypt/ : /It requires no keys/);
+      assert.match(stdout, isEncrypted ? /The given keys decrypt/ : /It names no key/);
     });
 
     it('keeps its bytes in a restore, an export and an import', async () => {

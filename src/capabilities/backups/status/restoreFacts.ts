@@ -43,7 +43,7 @@ async function describeAge(
   }
   const age = durationText(Math.max(Date.now() - time, 1000));
   if (ofContent === undefined && !findNamedSpan(basename(path), time)) {
-    return l10n.t('Its age is unknown. Its file is {age} old, but a copy renews that date.', { age });
+    return l10n.t('It is at least {age} old, by the date of its file. A copy renews that date.', { age });
   }
   const basis = ofContent === undefined ? l10n.t('by the name and the date of its file') : l10n.t('by its content');
   return l10n.t('It is {age} old, {basis}.', { age, basis });
