@@ -40,6 +40,10 @@ export function interruptedText(): string {
   return l10n.t('The watch was interrupted, so writes can be missing.');
 }
 
+export function unstartedText(): string {
+  return l10n.t('Writes can be missing: the watch ended before it was established.');
+}
+
 export function unfinishedText(): string {
   return l10n.t('Writes can be missing: the watch ended before the member confirmed that it had sent its history.');
 }

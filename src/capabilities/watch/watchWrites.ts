@@ -24,6 +24,7 @@ import {
   missedWrites,
   replacedText,
   unfinishedText,
+  unstartedText,
 } from './watchGapTexts';
 
 export interface WatchRequest extends Omit<WriteOptions, 'etcdPrefixes' | 'replayedUpTo'> {
@@ -102,8 +103,10 @@ export async function* watchWrites(
     }
     // Whoever stops a watch does not wait for its start or its replay. A watch that has run out of time was meant to.
     const isTimeUp = ended.signal.aborted;
-    if (streams.some(({ state }) => state === 'reconnecting' || (state === 'starting' && isTimeUp))) {
+    if (streams.some(({ state }) => state === 'reconnecting')) {
       yield missedWrites(interruptedText());
+    } else if (isTimeUp && streams.some(({ state }) => state === 'starting')) {
+      yield missedWrites(unstartedText());
     } else if (isTimeUp && streams.some(({ isBehind }) => isBehind)) {
       yield missedWrites(unfinishedText());
     }
