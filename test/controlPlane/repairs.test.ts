@@ -242,9 +242,12 @@ describe('findings and restores, with a real API server', function () {
     };
     for (const [path, value] of Object.entries(values)) {
       await writeFile(file, JSON.stringify({ key: `/registry/${path}`, value: JSON.stringify(value) }));
+      const read = () => plane.etcd.etcdctl(['get', `/registry/${path}`]);
+      // An earlier test has left a widget of this name.
+      const before = await read();
       const output = await run('import', file, '--yes');
       assert.match(output, /Nothing was written.*(cannot decode|must match the key|apiVersion)/, output);
-      assert.equal(await plane.etcd.etcdctl(['get', `/registry/${path}`]), '');
+      assert.equal(await read(), before);
     }
   });
 
