@@ -268,8 +268,15 @@ export class WatchSession {
     const { stream, signal } = reading;
     const { key, rangeEnd, isSingleServer } = this.options;
     const interval = this.timeouts.silent;
-    const reachedRevision = () => laterRevision(this.position.completeRevision ?? 0n, reading.reportedRevision ?? 0n);
+    const deliveredRevision = () => this.position.completeRevision ?? 0n;
+    let isReplaying = newest - deliveredRevision() > minReplayedRevisions;
+    // An old server answers a progress request with its own revision, even while it still sends its history.
+    const reachedRevision = () =>
+      isReplaying && !reading.isProgressReliable
+        ? deliveredRevision()
+        : laterRevision(deliveredRevision(), reading.reportedRevision ?? 0n);
     const confirm = (time: number) => {
+      isReplaying = false;
       reading.confirmedAt = time;
       stream.interrupt();
     };
@@ -291,7 +298,7 @@ export class WatchSession {
         range: { key, rangeEnd },
         interval,
         createdRevision: newest,
-        isReplaying: newest - reachedRevision() > minReplayedRevisions,
+        isReplaying,
         signal,
       },
     );
