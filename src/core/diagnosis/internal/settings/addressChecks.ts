@@ -6,7 +6,6 @@
 import { isIP } from 'node:net';
 import { groupBy } from '../../../base/collections';
 import type { FoundProblem } from '../../settingProblem';
-import type { GivenSetting, GivenSettings } from './givenSettings';
 import { type MemberUrl, parseMemberUrl } from './goValues';
 import {
   type Check,
@@ -18,6 +17,7 @@ import {
   refuseWithout,
   writtenName,
 } from './settingQuestions';
+import type { GivenSetting, GivenSettings } from './takeSettings';
 
 const clientListeners = ['listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls'];
 const listeners = ['listen-peer-urls', ...clientListeners];

@@ -16,10 +16,10 @@ import {
   urlForms,
 } from './addressChecks';
 import { newestPatches } from './etcdSettings.generated';
-import { takeSettings } from './givenSettings';
 import { type Launch, listLaunches } from './launches';
 import type { Check } from './settingQuestions';
 import type { Release } from './settingTables';
+import { takeSettings } from './takeSettings';
 import {
   compaction,
   experiments,

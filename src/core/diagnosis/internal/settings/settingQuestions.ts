@@ -2,9 +2,9 @@
 
 import { presentItems } from '../../../base/collections';
 import type { FoundProblem, SettingProblemId } from '../../settingProblem';
-import type { GivenSetting, GivenSettings } from './givenSettings';
 import { parseGoBool } from './goValues';
 import { flagTable, keyForFlag, variableForFlag } from './settingTables';
+import type { GivenSetting, GivenSettings } from './takeSettings';
 
 export type Check = (given: GivenSettings) => readonly (FoundProblem | false | undefined)[];
 

@@ -4,7 +4,6 @@
  */
 
 import { presentItems } from '../../../base/collections';
-import type { GivenSettings } from './givenSettings';
 import { isGoDuration, parseGoBool, parseGoInteger } from './goValues';
 import {
   type Check,
@@ -17,6 +16,7 @@ import {
   writtenName,
 } from './settingQuestions';
 import { gatesOfFlags, gateTable } from './settingTables';
+import type { GivenSettings } from './takeSettings';
 
 /** An empty string among the choices means that the setting can be empty. */
 function checkChoices(given: GivenSettings, choices: Readonly<Record<string, readonly string[]>>): ReturnType<Check> {
