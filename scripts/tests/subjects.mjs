@@ -9,7 +9,15 @@ const subjects = {
   access: { quick: 'access', also: ['connections/access', 'shared/limitedCommands', 'shared/limitedUser'] },
   backups: {
     quick: 'saveSnapshot',
-    also: ['core/snapshot', 'core/operations', 'sources', 'earlierMoment', 'firstHour', 'killedExtensionHost'],
+    also: [
+      'backupKeys',
+      'core/snapshot',
+      'core/operations',
+      'sources',
+      'earlierMoment',
+      'firstHour',
+      'killedExtensionHost',
+    ],
   },
   browse: {
     quick: 'treeByNamespace',
