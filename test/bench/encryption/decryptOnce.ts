@@ -18,8 +18,10 @@ measureOnce(async (core, name) => {
   const values = Array.from({ length: valuesPerTurn }, (_, index) => {
     const key = Buffer.from(`/registry/secrets/n/${index}`);
     const plaintext = Buffer.concat([Buffer.from('k8s\0'), randomBytes(1000 + random.below(3000))]);
-    const { value } = core.encryptAtRest(key, plaintext, configuration);
-    return { key, value, body: value.subarray(core.parseAtRest(value)?.bodyStart), bytes: plaintext.length };
+    const { value, keyName } = core.encryptAtRest(key, plaintext, configuration);
+    // Without the name, a colon in the random bytes after it can be taken for its end.
+    const envelope = core.parseAtRest(value, { keyNames: [keyName] });
+    return { key, value, body: value.subarray(envelope?.bodyStart), bytes: plaintext.length };
   });
   const ours = async () => {
     for (const { key, value } of values) {
