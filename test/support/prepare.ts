@@ -5,7 +5,7 @@
  */
 
 import { findChromium } from './browser/chromium';
-import { findKubernetes } from './controlPlane/findKubernetes';
+import { findApiServer, findKubernetes } from './controlPlane/findKubernetes';
 import { describeFailure } from './describeFailure';
 import { findEtcd } from './etcd/findEtcd';
 import { buildKine } from './etcd/startKine';
@@ -23,6 +23,7 @@ const preparations: Readonly<Record<string, () => Promise<unknown>>> = {
   'kine-0.13': () => buildKine('0.13'),
   'kine-0.17': () => buildKine('0.17'),
   kubernetes: findKubernetes,
+  'kubernetes-1.38': () => findApiServer('1.38'),
   'node-disks': buildNodes,
   vscode: () => (usesDesktop ? findDesktop() : findWindow('current')),
   'vscode-minimum': () => findWindow('minimum'),

@@ -7,11 +7,30 @@ import { join } from 'node:path';
 import { cachedDirectory } from '../cache';
 import { run } from '../processes';
 import { UnavailableError } from '../unavailableError';
+import { buildKubernetes } from './buildKubernetes';
 
 const version = '1.34.3';
 const programs = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
 export type KubernetesProgram = (typeof programs)[number];
+
+/** The releases whose API servers the tests run. The controllers and the scheduler are always those of the older one. */
+export type KubernetesRelease = '1.34' | '1.38';
+
+/** The release of the API server where a test asks for none. `ETCDSCOPE_KUBERNETES` chooses it for a whole suite. */
+export const releaseUnderTest: KubernetesRelease = process.env.ETCDSCOPE_KUBERNETES === '1.38' ? '1.38' : '1.34';
+
+/** @throws {UnavailableError} */
+export async function findApiServer(release: KubernetesRelease = releaseUnderTest): Promise<string> {
+  const folder = release === '1.34' ? await findKubernetes() : await buildKubernetes(release);
+  return join(folder, 'kube-apiserver');
+}
+
+/** @throws {UnavailableError} */
+export async function findKubectl(release: KubernetesRelease = releaseUnderTest): Promise<string> {
+  const folder = release === '1.34' ? await findNodePrograms() : await buildKubernetes(release);
+  return join(folder, 'kubectl');
+}
 
 /**
  * Returns the folder with the programs of a control plane: `KUBERNETES_BIN`, or conda-forge's package

@@ -8,7 +8,7 @@ import { type GuardedProcess, startGuarded } from '../etcd/guardedProcess';
 import { eventually, retryWhile } from '../eventually';
 import { testResultsDirectory } from '../testResults';
 import { ApiClient } from './apiClient';
-import { findKubernetes, type KubernetesProgram } from './findKubernetes';
+import { findApiServer, findKubernetes, type KubernetesProgram, type KubernetesRelease } from './findKubernetes';
 import { startSimulatedNode } from './simulatedNode';
 
 export interface ControlPlane {
@@ -35,12 +35,16 @@ interface ControlPlaneOptions {
   readonly etcdOptions?: StartEtcdOptions;
   /** The path of an EncryptionConfiguration. The API server reads it each time that it starts. */
   readonly encryptionConfiguration?: string;
+  readonly release?: KubernetesRelease;
+  /** More flags for the API server, without their dashes. */
+  readonly apiServerFlags?: Readonly<Record<string, string>>;
 }
 
 /** Resolves when the API server is ready and the controllers work. @throws {UnavailableError} */
 export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
   const { hasAuditLog = false, givesAddresses = false, etcdOptions, encryptionConfiguration } = options;
   const programs = await findKubernetes();
+  const apiServerPath = await findApiServer(options.release);
   const folder = await mkdtemp(join(tmpdir(), 'etcdscope-control-plane-'));
   const undo: (() => unknown)[] = [() => rm(folder, { recursive: true, force: true })];
   const stop = async () => {
@@ -50,7 +54,8 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
   };
   const start = async (program: KubernetesProgram, flags: Readonly<Record<string, unknown>>) => {
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    const started = await startGuarded(join(programs, program), args);
+    const path = program === 'kube-apiserver' ? apiServerPath : join(programs, program);
+    const started = await startGuarded(path, args);
     undo.push(() => endAndKeepLog(program, started));
     return started;
   };
@@ -85,6 +90,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
         'service-account-signing-key-file': files.signingKey,
         // The tests decide when history is compacted.
         'etcd-compaction-interval': 0,
+        ...options.apiServerFlags,
       });
     let apiServer = await startApiServer();
     const api = new ApiClient(url, token, ca);
