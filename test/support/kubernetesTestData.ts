@@ -17,37 +17,37 @@ export interface TestObject {
   readonly jsonOfItsRelease: unknown;
 }
 
-interface DebianPackages {
-  fetchDebianPackages(request: {
-    readonly suite: string;
-    readonly packages: readonly string[];
-  }): Promise<ReadonlyMap<string, { readonly folder: string }>>;
+interface GoModules {
+  fetchGoModule(path: string, query: string): Promise<{ readonly folder: string }>;
 }
 
+/** The objects of the newest release that the schema knows. */
+export const newestTestData = 'v1.38.0';
+
 /**
- * Kubernetes' API test data by release (`HEAD`, `v1.35.0`, …), from Debian's golang-k8s-api-dev of sid, fetched into
- * the cache on first use. Skips the test or suite, with the reason, where it cannot be had.
+ * Kubernetes' API test data by the release that wrote it (`v1.35.0`, …), from the Go module k8s.io/api, fetched into
+ * Go's cache on first use. Skips the test or suite, with the reason, where it cannot be had.
  */
 export async function kubernetesTestData(context: Context): Promise<ReadonlyMap<string, readonly TestObject[]>> {
   try {
     return await readKubernetesTestData();
   } catch (error) {
-    return skip(context, `Kubernetes' test data (Debian's ${packageName}) cannot be had: ${firstLine(error)}`);
+    return skip(context, `Kubernetes' test data cannot be had: ${firstLine(error)}`);
   }
 }
 
-const packageName = 'golang-k8s-api-dev';
-
 /** The same for what is no test; fails where it cannot be had. */
 export async function readKubernetesTestData(): Promise<ReadonlyMap<string, readonly TestObject[]>> {
-  const { fetchDebianPackages } = await importScript<DebianPackages>('debian.mjs');
-  const fetched = await fetchDebianPackages({ suite: 'sid', packages: [packageName] });
-  const folder = fetched.get(packageName)?.folder;
-  if (folder === undefined) {
-    throw new Error('it could not be unpacked');
+  const { fetchGoModule } = await importScript<GoModules>('goModules.mjs');
+  const folders = new Map<string, string>();
+  // A module has its own objects in HEAD, and those of four earlier releases. Of two copies, the newer one counts.
+  for (const release of ['v1.37.4', newestTestData]) {
+    const { folder } = await fetchGoModule('k8s.io/api', release.replace('v1.', 'v0.'));
+    for (const name of readdirSync(join(folder, 'testdata')).filter(name => name !== 'README.md')) {
+      folders.set(name === 'HEAD' ? release : name, join(folder, 'testdata', name));
+    }
   }
-  const root = join(folder, 'usr/share/gocode/src/k8s.io/api/testdata');
-  return new Map(readdirSync(root).map(release => [release, readRelease(join(root, release))]));
+  return new Map([...folders].map(([release, folder]) => [release, readRelease(folder)]));
 }
 
 function readRelease(folder: string): TestObject[] {

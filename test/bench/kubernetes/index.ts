@@ -15,7 +15,7 @@ import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { findKind } from '#core/kubernetes/schema';
 import { damaged, largeValues } from '#test/support/hostileValues';
 import { storedKeys } from '#test/support/kubernetesA';
-import { readKubernetesTestData } from '#test/support/kubernetesTestData';
+import { newestTestData, readKubernetesTestData } from '#test/support/kubernetesTestData';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { seededRandom } from '#test/support/seededRandom';
 import { descriptorsOf } from './plainProtobuf';
@@ -52,7 +52,7 @@ const work: Readonly<Record<string, (sample: Sample) => unknown>> = {
 
 export async function run([hostile = '1000000']: readonly string[] = []): Promise<void> {
   const stored = storedKeys().map(({ value }) => value);
-  const testData = ((await readKubernetesTestData()).get('HEAD') ?? []).map(({ protobuf }) => protobuf);
+  const testData = ((await readKubernetesTestData()).get(newestTestData) ?? []).map(({ protobuf }) => protobuf);
   await measureFirstDecode(stored);
   measureCorpus('kubernetes-a', stored);
   measureCorpus("Kubernetes' test data", testData);

@@ -9,7 +9,7 @@ import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
 import { renderYaml } from '#core/kubernetes/renderValue';
 import { type FieldType, findKind, type MessageType } from '#core/kubernetes/schema';
 import { storedKeys } from '#test/support/kubernetesA';
-import { kubernetesTestData } from '#test/support/kubernetesTestData';
+import { kubernetesTestData, newestTestData } from '#test/support/kubernetesTestData';
 import { seededRandom } from '#test/support/seededRandom';
 import { otherValue, type ScalarPlace, scalarPlaces, withoutValue, withValue } from './scalarPlaces';
 import { assertOnlyFieldDiffers, envelope, withUnknownFields } from './wireTree';
@@ -38,7 +38,7 @@ describe('kubernetes encode: one scalar changed', function () {
     const timesChanged = new Map<FieldType, number>();
     let scalars = 0;
     let edits = 0;
-    for (const { name, protobuf } of releases.get('HEAD') ?? []) {
+    for (const { name, protobuf } of releases.get(newestTestData) ?? []) {
       const typed = typedObject(protobuf);
       for (const place of typed ? scalarPlaces(typed.type, typed.object) : []) {
         const times = timesChanged.get(place.field) ?? 0;
@@ -53,11 +53,27 @@ describe('kubernetes encode: one scalar changed', function () {
     assert.ok(edits > 3000, `${edits} edits`);
   });
 
+  it('changes only its own bytes in each object that an earlier release has written @slow', async function () {
+    const random = seededRandom(12);
+    let edits = 0;
+    for (const [release, objects] of await kubernetesTestData(this)) {
+      for (const { name, protobuf } of release === newestTestData ? [] : objects) {
+        const typed = typedObject(protobuf);
+        const places = typed ? [...scalarPlaces(typed.type, typed.object)] : [];
+        for (let count = 0; typed && count < 5 && places.length > 0; count++) {
+          assertOneChange(typed, random.pick(places), 'json', `${release} ${name}`);
+          edits++;
+        }
+      }
+    }
+    assert.ok(edits > 5000, `${edits} edits`);
+  });
+
   it("leaves unknown fields at any place where they are, for each kind of Kubernetes' test data @slow", async function () {
     const releases = await kubernetesTestData(this);
     const random = seededRandom(11);
     let unknown = 0;
-    for (const { name, protobuf } of releases.get('HEAD') ?? []) {
+    for (const { name, protobuf } of releases.get(newestTestData) ?? []) {
       const plain = typedObject(protobuf);
       if (plain) {
         const { apiVersion, kind } = plain.object as { apiVersion: string; kind: string };

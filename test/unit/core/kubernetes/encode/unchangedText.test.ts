@@ -10,7 +10,7 @@ import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
 import { findKind } from '#core/kubernetes/schema';
 import { writeYaml } from '#core/kubernetes/writeYaml';
 import { storedKeys } from '#test/support/kubernetesA';
-import { kubernetesTestData } from '#test/support/kubernetesTestData';
+import { kubernetesTestData, newestTestData } from '#test/support/kubernetesTestData';
 
 /** What a text cannot say, by key. */
 const differences = new Map([
@@ -39,7 +39,7 @@ describe('kubernetes encode: a text that says the same', function () {
       for (const { name, protobuf } of objects) {
         const decoded = decodeValue(emptyBytes, protobuf);
         if (decoded.object !== undefined) {
-          assertSame(decoded, `${release} ${name}`, release === 'HEAD');
+          assertSame(decoded, `${release} ${name}`, release === newestTestData);
         }
       }
     }
@@ -65,10 +65,10 @@ describe('kubernetes encode: an object written from nothing', function () {
   it("has the bytes of Kubernetes' test data @slow", async function () {
     const releases = await kubernetesTestData(this);
     let compared = 0;
-    for (const { name, protobuf } of releases.get('HEAD') ?? []) {
+    for (const { name, protobuf } of releases.get(newestTestData) ?? []) {
       const { envelope, apiVersion = '', kind = '', object } = decodeValue(emptyBytes, protobuf);
       const type = findKind(apiVersion, kind);
-      if (envelope && type && kind !== changedKind) {
+      if (envelope && type) {
         const { start, end } = envelope;
         assert.deepEqual(encodeMessage(type, object as JsonObject), protobuf.slice(start, end), name);
         compared++;
