@@ -9,8 +9,8 @@
  * the latest one. Only undoing a reload returns to an earlier base.
  *
  * If VS Code refuses a save, it offers only to overwrite everything that a different client changed. DocumentSaver can
- * also apply the user's changes to the newest value. So the stat of a save returns the base, and VS Code always leaves
- * the decision to the write.
+ * also apply the user's changes to the newest value. So the stat of a save never reports a newer value, and VS Code
+ * always leaves the decision to the write.
  *
  * VS Code also saves documents without unsaved changes, and reloads them. If both happen at the same time, it writes
  * the earlier text while the document shows the later one. Such a save was *overtaken*: its text belongs to the earlier

@@ -335,6 +335,38 @@ describe('saving documents', function () {
         await eventually('the merged text', () => assert.match(document.getText(), /"host": "b",\n {2}"port": 2,/));
       });
 
+      it('merges although another extension looks at the file during the save', async () => {
+        const document = await editPort('/json/looked-at');
+        await cluster.put('/json/looked-at', stored('longer', 1));
+        const listener = vscode.workspace.onWillSaveTextDocument(event => {
+          event.waitUntil(Promise.all(Array.from({ length: 10 }, () => vscode.workspace.fs.stat(document.uri))));
+        });
+        try {
+          assert.equal(await document.save(), true);
+        } finally {
+          listener.dispose();
+        }
+        assert.equal(valueText(await cluster.get('/json/looked-at')), stored('longer', 2));
+      });
+
+      it('merges although the key was written between the stat and the read of a reload', async function () {
+        this.timeout(180_000);
+        // Each round is a race: the user types just after the first reload of a burst of writes.
+        for (let round = 0; round < 15; round++) {
+          const key = `/json/burst/${round}`;
+          await cluster.put(key, stored('a', 1));
+          const document = await openEditor(uriOf(key));
+          const opened = document.version;
+          for (let length = 2; document.version === opened; length++) {
+            await cluster.put(key, stored('a'.repeat(length), 1));
+          }
+          // VS Code refuses an edit that crosses a reload.
+          await eventually('the edit', () => typeText(document, document.getText().replace('"port": 1', '"port": 2')));
+          assert.equal(await document.save(), true, `round ${round}`);
+          assertIncludes(valueText(await cluster.get(key)) ?? '', '"port": 2');
+        }
+      });
+
       it('names a list that both have changed', async function () {
         const document = await editPort('/json/list');
         await typeText(document, document.getText().replace('1.0', '1.0, 2'));

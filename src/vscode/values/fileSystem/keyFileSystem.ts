@@ -18,6 +18,11 @@ import type { LoadedFileSystem } from './lazyFileSystem';
 
 /** Maximum number of files to remember that could not be read. */
 const maxUnavailable = 100;
+/**
+ * The modification time with which VS Code leaves a save to the write. Even that of the base can be newer than the one
+ * that VS Code knows, if the key was written between the stat and the read of a reload.
+ */
+const neverNewer = 0;
 
 /**
  * Provides every key as a file with the scheme `etcd:`. Modification times are derived from `mod_revision`, never from
@@ -155,12 +160,14 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
     const id = uri.toString();
     const { bases, reads } = this.parts;
     if (bases.takeStatOfSave(id)) {
-      return statOf(bases.baseOf(id));
+      return { ...statOf(bases.baseOf(id)), mtime: neverNewer };
     }
     const document = findTarget(uri) && (await reads.forStat(id));
     return (
       document && {
         ...statOf(toBaseRevision(document)),
+        // Not every save is announced, and other extensions can use up the stats of one that is.
+        ...(findOpenDocument(id)?.isDirty && { mtime: neverNewer }),
         ...(!this.parts.permissions.isWritable(uri, document.rendered) && {
           permissions: vscode.FilePermission.Readonly,
         }),
