@@ -1,8 +1,9 @@
-/** The date of a file can show that a backup is old, but never that it is recent, because a copy renews it. */
+/** Whether a backup is recent enough. */
 
 import * as l10n from '@vscode/l10n';
 import { type BackupRow, findNamedSpan } from '#core/snapshot/backupRows';
 import { durationText } from '#report/messageText';
+import { chooseBackupTime, describeBasis } from './ageBasis';
 import type { BackupCheck, Examination } from './backupAccess';
 
 /** Milliseconds by which the clocks of two machines can differ. */
@@ -12,14 +13,10 @@ const id = 'age';
 
 /** @param maxAge Milliseconds. */
 export function judgeAgeOfFile(row: BackupRow, { time, checks }: Examination, maxAge: number): BackupCheck {
-  if (time !== undefined) {
-    return judgeAge(time, maxAge, l10n.t('by its content'));
-  }
-  const isNamed = findNamedSpan(row.name, row.time ?? 0) !== undefined;
-  const basis = isNamed ? l10n.t('by the name and the date of its file') : l10n.t('by the date of its file');
-  const byFile = row.time === undefined ? undefined : judgeAge(row.time, maxAge, basis);
-  if (byFile && (byFile.level !== 'good' || isRecentByName(row, maxAge))) {
-    return byFile;
+  const found = chooseBackupTime(time, row.name, row.time);
+  const judged = found && judgeAge(found.time, maxAge, describeBasis(found));
+  if (judged && (found.basis === 'content' || judged.level !== 'good' || isRecentByName(row, maxAge))) {
+    return judged;
   }
   const byCluster = checks.find(check => check.id === id);
   if (byCluster) {

@@ -8,10 +8,11 @@ import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { throwIfUnexpected } from '#core/base/errors';
-import { estimateBackupTime, findNamedSpan } from '#core/snapshot/backupRows';
+import { estimateBackupTime } from '#core/snapshot/backupRows';
 import { durationText, firstNames, shortened } from '#report/messageText';
 import { timeOfRevision } from '../../revisionTimes';
 import type { SnapshotSource } from '../../source';
+import { chooseBackupTime, describeBasis } from '../check/ageBasis';
 import { describePlaintextNeed, readSnapshotNeeds } from '../restoreGuide/snapshotNeeds';
 
 const maxNamed = 20;
@@ -34,19 +35,18 @@ async function describeAge(
   const path = configuration.file?.path ?? file.path;
   const ofContent = (await timeOfRevision(reader, file.revision, { signal }))?.from;
   const modifiedAt = (await stat(path).catch(() => undefined))?.mtimeMs;
-  const time = ofContent ?? estimateBackupTime({ name: basename(path), modifiedAt });
-  if (time === undefined) {
+  const name = basename(path);
+  const found = chooseBackupTime(ofContent, name, estimateBackupTime({ name, modifiedAt }));
+  if (!found) {
     return l10n.t('Its age is unknown.');
   }
-  if (time > Date.now()) {
+  if (found.time > Date.now()) {
     return l10n.t('Its time is in the future, so its age is unknown. Check the clocks.');
   }
-  const age = durationText(Math.max(Date.now() - time, 1000));
-  if (ofContent === undefined && !findNamedSpan(basename(path), time)) {
-    return l10n.t('It is at least {age} old, by the date of its file. A copy renews that date.', { age });
-  }
-  const basis = ofContent === undefined ? l10n.t('by the name and the date of its file') : l10n.t('by its content');
-  return l10n.t('It is {age} old, {basis}.', { age, basis });
+  const age = durationText(Math.max(Date.now() - found.time, 1000));
+  return found.basis === 'date'
+    ? l10n.t('It is at least {age} old, by the date of its file. A copy renews that date.', { age })
+    : l10n.t('It is {age} old, {basis}.', { age, basis: describeBasis(found) });
 }
 
 async function describeRequiredKeys({ reader }: SnapshotSource, signal: AbortSignal | undefined): Promise<string> {
