@@ -24,7 +24,8 @@ export async function chooseResources(
 ): Promise<AuditRequest | undefined> {
   let registries: Registries = { found: [], isComplete: false };
   let ofPolicy: readonly string[] = [];
-  const policy = resolvePolicy(connections.find(request.connectionId)?.configuration.encryptionPolicy);
+  const written = connections.find(request.connectionId)?.configuration.encryptionPolicy;
+  const policy = resolvePolicy(written);
   const isChosen = (item: ResourceItem) =>
     policyRuleFor(item.label, policy) !== undefined ||
     item.prefixes.some(prefix => request.prefixes.some(wanted => equalBytes(wanted, prefix)));
@@ -37,10 +38,7 @@ export async function chooseResources(
   };
   const chosen = await pickSeveral(listItems(), {
     title: l10n.t('Audit Encryption at Rest'),
-    placeholder:
-      request.configurationFile === undefined
-        ? l10n.t('Choose the resources to audit in addition to the Secrets')
-        : l10n.t('Choose the resources to audit in addition to those that the EncryptionConfiguration encrypts'),
+    placeholder: describeChoice(request, written?.secrets === false),
     ignoreFocusOut: true,
   });
   if (!chosen) {
@@ -54,6 +52,15 @@ export async function chooseResources(
     prefixes.push(...needed.filter(prefix => !prefixes.some(each => equalBytes(each, prefix))));
   }
   return { ...request, prefixes, registries };
+}
+
+function describeChoice({ configurationFile }: AuditRequest, omitsSecrets: boolean): string {
+  if (omitsSecrets) {
+    return l10n.t('Choose the resources to audit. The policy of the connection excludes Secrets');
+  }
+  return configurationFile === undefined
+    ? l10n.t('Choose the resources to audit in addition to the Secrets')
+    : l10n.t('Choose the resources to audit in addition to those that the EncryptionConfiguration encrypts');
 }
 
 /** Returns the items of the list: resources that often contain secrets first. Only a policy decides about Secrets. */
