@@ -112,6 +112,7 @@ export class LiveRows<Cells> implements Disposable {
   private readAt: number | undefined;
   private state: RowsFreshness = { kind: 'reading' };
   private currentRevision = 0n;
+  private lastReadRevision = 0n;
   private hasMoreKeys = false;
 
   /** Fires with the changes in their order; without any if only {@link freshness} or {@link revision} has changed. */
@@ -132,6 +133,11 @@ export class LiveRows<Cells> implements Disposable {
   /** The rows contain all changes up to this revision. It is 0n while some keys of the scope have never been read. */
   get revision(): bigint {
     return this.currentRevision;
+  }
+
+  /** The revision of the last read. Only later writes were all reported: a read finds just the last one of each key. */
+  get readRevision(): bigint {
+    return this.lastReadRevision;
   }
 
   /** When a quorum last confirmed the rows, in milliseconds since 1970; undefined until the first read has ended. */
@@ -185,6 +191,7 @@ export class LiveRows<Cells> implements Disposable {
         const startedAt = Date.now();
         await this.read(spans, listed, signal);
         this.readAt = startedAt;
+        this.lastReadRevision = this.currentRevision;
         retryPause = minRetryPause;
         if (!store) {
           this.publish({ kind: 'fixed' });

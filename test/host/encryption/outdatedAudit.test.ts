@@ -10,6 +10,8 @@ import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionCo
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { commands } from '#manifest/commands';
 import { extensionId } from '#manifest/ids';
+import type { RunningEtcd } from '#test/support/etcd/index';
+import { watchersOf } from '#test/support/etcd/watchers';
 import { withEtcd } from '#test/support/etcd/withEtcd';
 import { eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
@@ -37,7 +39,7 @@ describe('a green audit after a Secret was written in plaintext', function () {
     await setConnections(undefined);
   });
 
-  const checkAfter = (connectionId: string, change: (store: EtcdStore) => Promise<unknown>) =>
+  const checkAfter = (connectionId: string, change: (store: EtcdStore, etcd: RunningEtcd) => Promise<unknown>) =>
     withEtcd({}, async ({ etcd, open }) => {
       const store = await open();
       const putEncrypted = (name: string) => {
@@ -57,9 +59,12 @@ describe('a green audit after a Secret was written in plaintext', function () {
       // This also shows that the Secrets are watched.
       await putEncrypted('web');
       await waitForReportText(/now has 2 Secrets/);
+      assert.equal(shownReport()?.verdict.level, 'information');
+      await audit();
+      await waitForReportText(/Encrypted now: 2 Secrets/);
       assert.equal(shownReport()?.verdict.level, 'good');
 
-      await change(store);
+      await change(store, etcd);
       await eventually('the outdated audit', () => {
         const { level, sentence, detail } = shownReport()?.verdict ?? assert.fail();
         assert.match(`${level} ${sentence} ${detail}`, /^information No Secret is in plaintext now\. Older revisions/);
@@ -82,4 +87,26 @@ describe('a green audit after a Secret was written in plaintext', function () {
       await store.put(plainKey, secret);
       await store.delete(plainKey);
     }));
+
+  for (const [name, isCompacted] of [
+    ['paused', false],
+    ['compacted', true],
+  ] as const) {
+    it(`ends also if that Secret came and went while nothing watched it: ${name}`, () =>
+      checkAfter(name, async (store, etcd) => {
+        const settings = vscode.workspace.getConfiguration('etcdscope.keyspace');
+        await settings.update('rowDetails', false, vscode.ConfigurationTarget.Global);
+        try {
+          await vscode.commands.executeCommand('workbench.view.explorer');
+          await eventually('the watch to end', async () => assert.equal(await watchersOf(etcd), 0));
+          const { revision } = await store.put(plainKey, secret);
+          if (isCompacted) {
+            await etcd.etcdctl(['compact', String(revision)]);
+          }
+          await store.delete(plainKey);
+        } finally {
+          await settings.update('rowDetails', undefined, vscode.ConfigurationTarget.Global);
+        }
+      }));
+  }
 });

@@ -41,7 +41,9 @@ describe('readings of the Secrets', () => {
     assert.equal(compare({ [newKey]: 8 }, watched({ plaintext: 1, [newKey]: 8 })), 'verdict');
     assert.equal(compare({ [oldKey]: 5, [newKey]: 3 }, watched({ [newKey]: 8 })), 'verdict');
     assert.equal(compare({ plaintext: 5 }, watched({ plaintext: 6 })), 'plaintext');
-    assert.equal(compare({ [oldKey]: 5, [newKey]: 3 }, watched({ [oldKey]: 5, [newKey]: 4 })), 'counts');
+    assert.equal(compare({ [oldKey]: 5, [newKey]: 3 }, watched({ [oldKey]: 5, [newKey]: 4 })), 'written');
+    assert.equal(compare({ [newKey]: 8 }, watched({ [newKey]: 8 })), 'written');
+    assert.equal(compare({ [newKey]: 8 }, watched({ [newKey]: 8 }, { modRevision: 10n })), 'none');
     // The audit has a state for a value that is neither encrypted nor an object.
     assert.equal(compare({ corrupted: 1 }, watched({ plaintext: 1 }, { modRevision: 10n })), 'none');
     assert.equal(compare({ plaintext: 5 }, watched({ [newKey]: 5 }, { isLive: false, at: 500 })), 'none');

@@ -90,8 +90,12 @@ export function withCurrentSecrets(
     return view;
   }
   const secrets = countText(reading.count, 'secrets');
-  if (change === 'counts' && reading.plaintext === 0) {
-    return { ...view, notice: [l10n.t('The cluster now has {secrets}. Refresh to audit them all.', { secrets })] };
+  if (change === 'written' && reading.plaintext === 0) {
+    const text = l10n.t(
+      'Secrets have changed since this audit. The cluster now has {secrets}, none in plaintext. Refresh to audit them all.',
+      { secrets },
+    );
+    return { ...view, verdict: unconfirmed(view.verdict), notice: reading.sampled < reading.count ? notice : [text] };
   }
   const isReplaced = change === 'verdict';
   const sections = view.sections.flatMap(section => {

@@ -4,10 +4,11 @@ import type { SavedVerdict } from '../audit/auditView';
 import type { SecretsReading } from './secretsReading';
 
 /**
- * How the Secrets differ from an audit. `counts`: only their number. `plaintext`: the number in plaintext, but there
- * still are some. `verdict`: the findings of the audit no longer apply, or a new one is missing.
+ * How the Secrets differ from an audit. `written`: there are other ones, which look like those that it has read.
+ * `plaintext`: the number in plaintext, but there still are some. `verdict`: the findings of the audit no longer apply,
+ * or a new one is missing.
  */
-export type AuditChange = 'none' | 'counts' | 'plaintext' | 'verdict';
+export type AuditChange = 'none' | 'written' | 'plaintext' | 'verdict';
 
 /** Compares an audit with a reading. An audit that has not included the Secrets has no change. */
 export function findAuditChange(
@@ -46,5 +47,7 @@ export function findAuditChange(
   if (byEncryption && describe([...byEncryption.keys()]) !== describe(audited.map(([, atRest]) => atRest))) {
     return reading.plaintext > 0 ? 'plaintext' : 'verdict';
   }
-  return isSameCount ? 'none' : 'counts';
+  // A label does not show that the key behind its name decrypts the value.
+  const isRewritten = (reading.modRevision ?? 0n) > BigInt(revision);
+  return isSameCount && !isRewritten ? 'none' : 'written';
 }

@@ -25,7 +25,10 @@ export interface SecretsReading {
   readonly byEncryption?: ReadonlyMap<string, number> | undefined;
   /** Only from a watch: the revision of the last write among the Secrets that exist. */
   readonly modRevision?: bigint;
-  /** Only from a watch: the revision of the last write in plaintext, also of a Secret that was replaced or deleted. */
+  /**
+   * Only from a watch: the last revision that can be a write in plaintext, also of a Secret that was replaced or
+   * deleted.
+   */
   readonly plaintextRevision?: bigint;
 }
 

@@ -2,13 +2,15 @@
 
 import { bytesFromText, compareBytes, latin1FromBytes, startsWithBytes } from '#core/base/bytes';
 import type { Disposable } from '#core/base/disposable';
-import { hasCode } from '#core/base/errors';
+import { hasCode, throwIfUnexpected } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import { type KeyValue, laterRevision } from '#core/base/keyValue';
 import { parseAtRest } from '#core/encryption/parseAtRest';
 import { type LiveRow, LiveRows, type LiveRowsOptions } from '#core/etcd/liveRows';
+import { hasWriteHistory } from '#core/keyspace/writeHistory';
 import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
 import { atRestText, plaintext } from '../audit/atRestState';
+import { mayHaveMissedPlaintext } from './missedPlaintext';
 import type { SecretsReading } from './secretsReading';
 
 /** Nobody has asked for this read, so it is limited. Of further Secrets, only the keys are read. */
@@ -23,6 +25,8 @@ const pauseFactor = 20;
 export interface SecretsWatchOptions extends Pick<LiveRowsOptions<unknown>, 'reader' | 'store'> {
   /** Returns the last check that has read all Secrets. It stands in for the values that have not changed since. */
   lastCheck(): SecretsReading | undefined;
+  /** Returns the revision of an audit that has found no plaintext, and that no write is known to have outdated. */
+  auditedRevision?(): bigint | undefined;
   onReading(reading: SecretsReading): void;
 }
 
@@ -35,6 +39,9 @@ export class SecretsWatch implements Disposable {
   private pause = minPause;
   private revision = 0n;
   private plaintextRevision = 0n;
+  /** Up to this revision, the history was searched for the writes that the watch has missed. */
+  private searchedRevision = 0n;
+  private search: AbortController | undefined;
   private isDenied = false;
   /** True until all keys of the current registries were read once. */
   private isScopeNew = true;
@@ -78,6 +85,7 @@ export class SecretsWatch implements Disposable {
 
   /** Ends all requests. When it follows again, it reads only the values that have changed. */
   stop(): void {
+    this.search?.abort();
     this.live.pause();
   }
 
@@ -93,6 +101,7 @@ export class SecretsWatch implements Disposable {
 
   dispose(): void {
     clearTimeout(this.timer);
+    this.search?.abort();
     this.live.dispose();
   }
 
@@ -111,6 +120,9 @@ export class SecretsWatch implements Disposable {
     this.revision = laterRevision(this.revision, revision);
     const counted = countSecrets([...rows.values()], this.options.lastCheck());
     const isLive = freshness.kind === 'live' || freshness.kind === 'polled';
+    if (isLive) {
+      void this.searchMissedWrites();
+    }
     const beyond = isPartial && { count: rows.size + 1, byEncryption: undefined };
     this.options.onReading({
       source: 'watch',
@@ -122,6 +134,34 @@ export class SecretsWatch implements Disposable {
       ...counted,
       ...beyond,
     });
+  }
+
+  /** Plaintext that came and went between an audit and the last read is only in the history. */
+  private async searchMissedWrites(): Promise<void> {
+    const { store } = this.options;
+    const audited = this.options.auditedRevision?.();
+    if (audited === undefined || !store || !hasWriteHistory(store) || this.search) {
+      return;
+    }
+    const since = laterRevision(audited, this.searchedRevision);
+    const until = this.live.readRevision;
+    if (since >= until) {
+      return;
+    }
+    this.search = new AbortController();
+    try {
+      const { signal } = this.search;
+      if (await mayHaveMissedPlaintext(store, { registries: this.registries, since, until, signal })) {
+        this.plaintextRevision = laterRevision(this.plaintextRevision, until);
+      }
+      this.searchedRevision = until;
+      this.update();
+    } catch (error) {
+      // The read after the pause or the outage searches again.
+      throwIfUnexpected(error);
+    } finally {
+      this.search = undefined;
+    }
   }
 }
 

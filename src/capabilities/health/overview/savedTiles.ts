@@ -8,6 +8,7 @@ import { withoutPeriod } from '#report/sentences';
 import type { Level } from '#report/verdict';
 import { levelRanks } from '#report/verdictLevels';
 import { describeOtherProblems } from '../../encryption/audit/currentAudit';
+import { findAuditChange } from '../../encryption/shared/auditChange';
 import type { SecretsReading } from '../../encryption/shared/secretsReading';
 import { concernVerdict } from '../checks/concernVerdict';
 import { type HealthOutcome, takenAtOf } from '../checks/healthOutcome';
@@ -93,7 +94,8 @@ export function encryptionTile(
 ): JudgedTile {
   const actions: readonly ReportAction[] = [{ id: 'auditEncryption', label: l10n.t('Audit…') }];
   const tile = { title: l10n.t('Encryption'), actions, checks: ['secretsEncryption'] } as const;
-  if (!secrets || (secrets.plaintext === 0 && audit && !audit.isOutdated)) {
+  const isBehind = audit?.level === 'good' && secrets !== undefined && findAuditChange(audit, secrets) !== 'none';
+  if (!secrets || (secrets.plaintext === 0 && audit && !audit.isOutdated && !isBehind)) {
     return savedTile(tile, audit?.isOutdated ? undefined : audit, now);
   }
   const { count, sampled, plaintext, isLive, at } = secrets;

@@ -140,6 +140,11 @@ class FollowedSecrets implements Disposable {
       reader: source.reader,
       store: source.store,
       lastCheck: () => facts.checkedSecrets(id),
+      auditedRevision: () => {
+        const audit = facts.kept(source.configuration).encryption;
+        const isClean = audit?.plaintextSecrets === 0 && !audit.isOutdated;
+        return isClean && audit.revision !== undefined ? BigInt(audit.revision) : undefined;
+      },
       onReading: reading => facts.addSecrets(id, reading),
     });
   }
