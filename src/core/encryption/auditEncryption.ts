@@ -30,10 +30,10 @@ import { countEarlierPlaintext } from './internal/audit/earlierPlaintext';
 import { countLoggedPlaintext } from './internal/audit/loggedPlaintext';
 import { PluginSample } from './internal/audit/pluginSample';
 import { policyResult } from './internal/audit/policy';
-import { findPublishedKeys } from './internal/audit/publishedKeys';
 import { ResourceTally, type TallySettings } from './internal/audit/resourceTally';
 import { findAbsentNames, findUnmatchedNames } from './internal/audit/unmatchedNames';
 import type { KmsDecrypt, KmsKeyId } from './kmsDecrypt';
+import { findPublishedKeys } from './publishedKeys';
 
 export interface AuditProgress {
   /** Objects audited so far. */

@@ -338,6 +338,8 @@ export interface HealthFacts extends ClusterFacts {
   /** The caller adds this, from a search for leftovers. Absent in a light check, and without Kubernetes. */
   readonly objectProblems?: Fact<ObjectProblems>;
   readonly backups?: BackupFacts;
+  /** The caller adds these names of keys that are publicly known. Absent without Kubernetes or its configuration. */
+  readonly publishedKeys?: Fact<readonly string[]>;
   /** Absent in a light check, and if they cannot be listed. */
   readonly leaseCount?: number;
   /** Set for kine, which has no members. Its size is in bytes. */

@@ -29,12 +29,14 @@ async function writeConfiguration(provider: string, keys: readonly Buffer[], res
 }
 
 function prepare({ etcd }: StartedEtcd) {
+  const run = async (...args: string[]) => {
+    const { code, stdout, stderr } = await runCommandLine([...args, `--endpoints=${etcd.endpoints}`]);
+    return `${code} ${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
+  };
   return {
     put: (...puts: { key: string; value: Uint8Array }[]) => putTogether(etcd.endpoints[0] ?? '', puts),
-    audit: async (...args: string[]) => {
-      const { code, stdout, stderr } = await runCommandLine(['audit', `--endpoints=${etcd.endpoints}`, ...args]);
-      return `${code} ${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
-    },
+    audit: (...args: string[]) => run('audit', ...args),
+    health: (...args: string[]) => run('health', '--only=security', '--all', ...args),
   };
 }
 
@@ -91,7 +93,7 @@ describe('an audit', function () {
   for (const [provider, text] of published) {
     it(`reports a key of ${provider} from the documentation of Kubernetes`, () =>
       withEtcd({}, async started => {
-        const { put, audit } = prepare(started);
+        const { put, audit, health } = prepare(started);
         const key = Buffer.from(text);
         const before = await writeConfiguration(provider, [key]);
         await put(before.seal('/registry/secrets/shop/db'));
@@ -99,12 +101,15 @@ describe('an audit', function () {
         assert.match(used, /^1 [^✓]*✕ Anyone can decrypt/);
         assert.doesNotMatch(used, /policy is met/);
         assert.ok(!used.includes(text) && !used.includes(key.toString('base64')));
+        assert.match(await health(before.option), /▲ [^✓]*has a publicly known key: other/);
 
         const rotated = await writeConfiguration(provider, [ownKey, key]);
         assert.match(await audit(rotated.option), /^1 [^✓]*✕ Anyone can decrypt/);
         await put(rotated.seal('/registry/secrets/shop/db'));
         assert.match(await audit(rotated.option), /^0 [^✓✕]*▲ .*key other of \w+ v1 is publicly known/);
-        assert.match(await audit((await writeConfiguration(provider, [ownKey])).option), /^0 [^▲✕]*✓ Encrypted now/);
+        const own = await writeConfiguration(provider, [ownKey]);
+        assert.match(await audit(own.option), /^0 [^▲✕]*✓ Encrypted now/);
+        assert.match(await health(own.option), /No key of the EncryptionConfiguration is an example/);
       }));
   }
 });

@@ -16,7 +16,7 @@ const statuses = ['ok', 'warning', 'critical', 'unknown'] as const;
 
 const checksOfEtcd = checkIds.filter(id => {
   const { theme, appliesTo } = findCheck(id);
-  return theme !== 'kubernetes' && appliesTo.includes('etcd') && id !== 'secretsEncryption';
+  return theme !== 'kubernetes' && appliesTo.includes('etcd') && !['secretsEncryption', 'publishedKeys'].includes(id);
 });
 
 /** Returns what a check says about Kubernetes. */

@@ -78,6 +78,7 @@ export const sampleMeasures: CheckMeasures = {
   },
   missingNamespaces: { count: 1, objects: [{ key: '/registry/pods/shop/a', count: 1, cause: 'shop' }], isWhole: true },
   backups: { status: 'warning', sentence: 'The newest backup is too old', detail: 'It is 3 days old.' },
+  publishedKeys: { names: ['key1'] },
   forceNewCluster: { names: ['a'] },
   noVoter: { learners: 1 },
   stuckDeletions: {

@@ -9,6 +9,7 @@ import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { findBackupFacts } from './backupFacts';
 import { type HealthOutcome, healthExport } from './healthOutcome';
 import { type HealthButton, healthText } from './healthReportView';
+import { findPublishedKeyNames } from './keyFacts';
 import { findObjectProblems } from './objectProblems';
 import { parseThresholds } from './thresholdSetting';
 
@@ -60,13 +61,14 @@ export const healthCapability: Capability<
       },
     });
     const readsNodes = only !== 'security' && !store.isKine && sshHosts(configuration).length > 0;
-    const [objectProblems, backups, nodes] = await Promise.all([
+    const [objectProblems, backups, publishedKeys, nodes] = await Promise.all([
       isLight || only === 'security' ? undefined : findObjectProblems({ ...source, reader }, collected, context),
       only === 'security' ? undefined : findBackupFacts({ ...source, reader }, collected, context),
+      only === 'operation' || !collected.kubernetes ? undefined : findPublishedKeyNames({ ...source, reader }),
       readsNodes ? context.examineNodes?.(configuration) : undefined,
     ]);
     const ofKeys = objectProblems && { objectProblems, durationMilliseconds: Date.now() - collected.takenAt };
-    const facts = { ...collected, ...ofKeys, ...(backups && { backups }) };
+    const facts = { ...collected, ...ofKeys, ...(backups && { backups }), ...(publishedKeys && { publishedKeys }) };
     return { kind: 'examined', configuration, facts, nodes, report: evaluateHealth(facts, thresholds, only, earlier) };
   },
   report: outcome => healthText(outcome, { wording: { connections: { all: [outcome] } } }),

@@ -11,6 +11,7 @@ import { undecryptableAdvice, undecryptableText } from '../../../values/undecryp
 import type { Advice, CheckItem, CheckTexts } from './checkText';
 import { quantityText, shareText } from './measureText';
 
+const maxNamedKeys = 3;
 const maxNamedWebhooks = 3;
 
 /** Returns the texts about the objects of Kubernetes. */
@@ -27,6 +28,27 @@ export function kubernetesTexts() {
               'Other objects are encrypted, so the API servers already have an EncryptionConfiguration. Run **etcd: Audit Encryption at Rest…** with that file to see the next steps. A new one without its keys would make the encrypted objects unreadable.',
             )
           : adviseOnFirstEncryption(),
+      }),
+      usualRemedies: [],
+      alerts: {},
+    },
+    publishedKeys: {
+      name: l10n.t('Encryption keys'),
+      found: ({ names }) =>
+        names.length === 0
+          ? l10n.t('No key of the EncryptionConfiguration is an example from the documentation of Kubernetes')
+          : l10n.t(
+              'The EncryptionConfiguration has a publicly known key: {0}',
+              firstNames(names, maxNamedKeys, nameText),
+            ),
+      why: l10n.t(
+        'Anyone with a backup can read what an example key from the documentation of Kubernetes has encrypted.',
+      ),
+      advice: () => ({
+        text: l10n.t(
+          'Run {0} to see which objects use it. Rotate to a new random key, and then change their credentials.',
+          nameCommand('audit'),
+        ),
       }),
       usualRemedies: [],
       alerts: {},

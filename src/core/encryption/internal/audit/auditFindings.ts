@@ -20,9 +20,9 @@ import {
 } from '../../encryptionConfiguration';
 import { candidateId } from '../../keyCandidates';
 import { findLocalProvider } from '../../localProviders';
+import { findPublishedKeys } from '../../publishedKeys';
 import type { ClassTally } from './classTally';
 import type { LoggedPlaintext } from './loggedPlaintext';
-import { findPublishedKeys } from './publishedKeys';
 import type { ExampleKind, ResourceTally } from './resourceTally';
 
 export interface Audited {

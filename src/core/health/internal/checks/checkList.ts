@@ -44,7 +44,7 @@ import {
 import { backendCommit, peerRoundTrip, readLatency, requestLatency, walFsync } from './latency';
 import { openFiles, unusedLeases } from './leaks';
 import { gateway, peerCertificates } from './ports';
-import { authentication, certificateExpiry, clientCertificate, clockSkew, plainHttp } from './security';
+import { authentication, certificateExpiry, clientCertificate, clockSkew, plainHttp, publishedKeys } from './security';
 import { compaction, databaseSize, quotaUse, reclaimableSpace } from './space';
 import { versionKnownBad, versionSupported, versionsEqual } from './versions';
 
@@ -96,6 +96,7 @@ export const checkList = [
   { check: plainHttp, position: 48 },
   { check: versionKnownBad, position: 43 },
   { check: secretsEncryption, position: 49 },
+  { check: publishedKeys, position: 62 },
   { check: unstartedMembers, position: 11 },
   { check: memberNodes, position: 14 },
   { check: peerRoundTrip, position: 25 },

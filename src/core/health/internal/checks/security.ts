@@ -185,3 +185,25 @@ export const plainHttp = defineCheck({
 });
 
 const maxEndpoints = 20;
+
+interface PublishedKeysMeasures {
+  readonly names: readonly string[];
+}
+
+/** The keys of the connection's EncryptionConfiguration that are examples from the documentation of Kubernetes. */
+export const publishedKeys = defineCheck({
+  id: 'publishedKeys',
+  theme: 'security',
+  area: 'security',
+  isAboutExposure: true,
+  appliesTo: ['etcd', 'kine'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: ({ publishedKeys: found }): Evaluation<PublishedKeysMeasures> => {
+    if (found?.problem) {
+      return { status: 'unknown', problem: reported(found.problem) };
+    }
+    return found && { status: found.value.length > 0 ? 'warning' : 'ok', measured: { names: found.value } };
+  },
+});

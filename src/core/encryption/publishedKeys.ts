@@ -1,9 +1,9 @@
 /** Finds the keys of a configuration that were copied from the documentation of Kubernetes. */
 
 import { createHash } from 'node:crypto';
-import { type EncryptionConfiguration, type EncryptionKey, isLocalProvider } from '../../encryptionConfiguration';
-import { candidateId } from '../../keyCandidates';
-import type { ResourceTally } from './resourceTally';
+import { type EncryptionConfiguration, type EncryptionKey, isLocalProvider } from './encryptionConfiguration';
+import type { ResourceTally } from './internal/audit/resourceTally';
+import { candidateId } from './keyCandidates';
 
 /**
  * The SHA-256 digests of the decoded example keys on kubernetes.io, in all languages and earlier versions: the pages on
@@ -50,6 +50,11 @@ export function findPublishedKeys(
     }
   }
   return [...found.values()];
+}
+
+/** Returns the names of the published keys of a configuration, without asking which objects use them. */
+export function listPublishedKeyNames(configuration: EncryptionConfiguration): readonly string[] {
+  return findPublishedKeys(configuration, []).map(({ keyName }) => keyName);
 }
 
 function isPublished(key: EncryptionKey): boolean {
