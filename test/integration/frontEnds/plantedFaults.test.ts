@@ -1,32 +1,27 @@
 /**
- * Plants one fault at a random place in data that is larger than the samples and limits of a check. The check must
- * find the fault, or say that its answer is incomplete. The data has ten times the size of each limit up to 10,000. For
- * a higher limit, the fault is at a random place beyond it.
+ * Plants one fault at a random place in data that is ten times larger than the samples and limits of a check. The check
+ * must find the fault, or say that its answer is incomplete.
  */
 
 import assert from 'node:assert/strict';
-import { kubernetesUpgradeCapability, leftoversCapability } from '#capabilities/maintenance/index';
 import { bytesFromText } from '#core/base/bytes';
 import { batchesOf, presentItems } from '#core/base/collections';
 import { runCommandLine } from '#test/support/commandLine';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
-import { MemoryReader } from '#test/support/memoryReader';
 import { type Put, putTogether } from '#test/support/putTogether';
-import { runToAnswer } from '#test/support/runInTest';
 import { seededRandom } from '#test/support/seededRandom';
-import { readerSource } from '#test/support/sources';
 import { podKey, podValue } from '#test/support/storedPods';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { undoAtEnd } from '#test/support/undoAtEnd';
 
 const seed = 20_270_109;
 
-const nameOf = (index: number) => `n${String(index).padStart(6, '0')}`;
+const nameOf = (index: number) => `n${String(index).padStart(7, '0')}`;
 const uidOf = (index: number) => `${String(index).padStart(8, '0')}-1111-4222-8333-444444444444`;
 
-/** Returns the puts for each index, and the index of the fault, which is at least `from`. */
-function plant(count: number, create: (index: number, isFault: boolean) => readonly (Put | false)[], from = 0) {
-  const fault = from + seededRandom(seed + count).below(count - from);
+/** Returns the puts for each index, and the index of the fault. */
+function plant(count: number, create: (index: number, isFault: boolean) => readonly (Put | false)[]) {
+  const fault = seededRandom(seed + count).below(count);
   return {
     fault,
     puts: presentItems(Array.from({ length: count }, (_, index) => create(index, index === fault)).flat()),
@@ -49,21 +44,13 @@ function definition(plural: string): Put {
 }
 
 async function startWith(puts: readonly Put[]): Promise<RunningEtcd> {
-  const etcd = await startEtcd();
+  const etcd = await startEtcd({ quota: 8_000_000_000 });
   undoAtEnd(() => etcd.stop());
   const limits = { maxItems: 128, maxSize: 1_000_000, sizeOf: ({ value }: Put) => value.length };
   for (const batch of batchesOf(puts, limits)) {
     await putTogether(etcd.endpoints[0] ?? '', batch);
   }
   return etcd;
-}
-
-function sourceWith(puts: readonly Put[]) {
-  const reader = new MemoryReader();
-  for (const batch of batchesOf(puts, { maxItems: 80_000, maxSize: 0, sizeOf: () => 0 })) {
-    reader.compact(reader.put(...batch.map(({ key, value }) => [key, value] as const)));
-  }
-  return readerSource(reader);
 }
 
 function assertNotPassed(json: string, fault: string): void {
@@ -75,7 +62,8 @@ async function runJson({ endpoints }: RunningEtcd, ...words: readonly string[]):
 }
 
 describe('a check of many keys with one fault @slow', function () {
-  this.timeout(240_000);
+  // The largest case writes two million keys.
+  this.timeout(900_000);
 
   it('diff finds a different value among keys with equal revisions', async () => {
     const create = (index: number, isFault: boolean) => [
@@ -109,7 +97,7 @@ describe('a check of many keys with one fault @slow', function () {
   });
 
   it('space finds a value at the limit of a request in one of many directories', async () => {
-    const { puts } = plant(60_000, (index, isFault) => [
+    const { puts } = plant(1_000_000, (index, isFault) => [
       // The list of the largest prefixes keeps no key of this length.
       {
         key: `/app/${nameOf(index)}/${isFault ? 'k'.repeat(2000) : 'k'}`,
@@ -145,39 +133,26 @@ describe('a check of many keys with one fault @slow', function () {
 
   const leftovers: Readonly<Record<string, () => ReturnType<typeof plant>>> = {
     'an object of a namespace that is gone': () =>
-      plant(
-        60_000,
-        (index, isFault) => [
-          object(`configmaps/${nameOf(index)}/a`, 'v1', 'ConfigMap'),
-          !isFault && object(`namespaces/${nameOf(index)}`, 'v1', 'Namespace'),
-        ],
-        50_000,
-      ),
+      plant(500_000, (index, isFault) => [
+        object(`configmaps/${nameOf(index)}/a`, 'v1', 'ConfigMap'),
+        !isFault && object(`namespaces/${nameOf(index)}`, 'v1', 'Namespace'),
+      ]),
     'a custom resource without its definition': () =>
-      plant(
-        60_000,
-        (index, isFault) => [
-          object(`example.com/${nameOf(index)}/shop/a`, 'example.com/v1', 'Widget'),
-          !isFault && definition(nameOf(index)),
-        ],
-        50_000,
-      ),
+      plant(500_000, (index, isFault) => [
+        object(`example.com/${nameOf(index)}/shop/a`, 'example.com/v1', 'Widget'),
+        !isFault && definition(nameOf(index)),
+      ]),
     'an object whose owner is gone': () =>
-      plant(
-        220_000,
-        (index, isFault) => {
-          const ownerReferences = [{ apiVersion: 'v1', kind: 'Service', name: 'a', uid: uidOf(isFault ? 2 : 1) }];
-          const owner = index === 0 ? [object('services/specs/shop/a', 'v1', 'Service', { uid: uidOf(1) })] : [];
-          return [object(`configmaps/shop/${nameOf(index)}`, 'v1', 'ConfigMap', { ownerReferences }), ...owner];
-        },
-        200_000,
-      ),
+      plant(2_000_000, (index, isFault) => {
+        const ownerReferences = [{ apiVersion: 'v1', kind: 'Service', name: 'a', uid: uidOf(isFault ? 2 : 1) }];
+        const owner = index === 0 ? [object('services/specs/shop/a', 'v1', 'Service', { uid: uidOf(1) })] : [];
+        return [object(`configmaps/shop/${nameOf(index)}`, 'v1', 'ConfigMap', { ownerReferences }), ...owner];
+      }),
   };
   for (const [title, create] of Object.entries(leftovers)) {
     it(`leftovers does not pass over ${title}`, async () => {
       const { fault, puts } = create();
-      const answer = await runToAnswer(leftoversCapability, sourceWith([shop, ...puts]), {});
-      assertNotPassed(answer.write('json'), nameOf(fault));
+      assertNotPassed(await runJson(await startWith([shop, ...puts]), 'leftovers'), nameOf(fault));
     });
   }
 
@@ -202,10 +177,15 @@ describe('a check of many keys with one fault @slow', function () {
   };
   for (const [title, create] of Object.entries(upgrades)) {
     it(`upgrade-check does not pass over ${title}`, async () => {
-      const source = sourceWith([shop, ...create().puts]);
-      const { report, gaps } = await runToAnswer(kubernetesUpgradeCapability, source, { release: '1.34' });
-      assert.ok(report.verdict.level === 'bad' || gaps.length > 0, report.verdict.sentence);
-      assert.doesNotMatch(report.verdict.sentence, /can read all/);
+      const { endpoints } = await startWith([shop, ...create().puts]);
+      const { code, stdout } = await runCommandLine([
+        'upgrade-check',
+        'kubernetes',
+        '1.34',
+        `--endpoints=${endpoints}`,
+      ]);
+      assert.equal(code, 1, stdout);
+      assert.doesNotMatch(stdout, /can read all/);
     });
   }
 });
