@@ -12,8 +12,11 @@ import { UsageError } from './terminal';
 const maxBytes = 32 * 1024 ** 2;
 
 const problemTexts = {
+  terminal:
+    'The value is not a whole object, and its line ends are those of a terminal. A terminal changes bytes: use kubectl exec and ssh without -t, or use etcdctl get -w json.',
   notWhole:
-    'The value is not a whole object. A terminal changes bytes: use kubectl exec and ssh without -t. For several values, or through a terminal, use etcdctl get -w json.',
+    'A value is not a whole object: it is cut off, corrupted, or followed by other data. For several values, use etcdctl get -w json.',
+  noKind: 'The value names no kind, so it is not an object as an API server stores it.',
   encrypted: 'Some values are encrypted, and no key decrypts them. Give --encryption-configuration.',
   compressed: 'The API server has compressed a value, and etcdscope cannot read that format yet.',
   noKeys: 'etcdctl has found no keys.',

@@ -20,7 +20,7 @@ const maxDumpedBytes = 32 * 1024 ** 2;
 export interface DecodedOutput {
   readonly text: string;
   /** Absent if everything was decoded. */
-  readonly problem?: 'notWhole' | 'encrypted' | 'compressed' | 'noKeys' | undefined;
+  readonly problem?: 'terminal' | 'notWhole' | 'noKind' | 'encrypted' | 'compressed' | 'noKeys' | undefined;
   /** Says which fields cannot be named. Absent if there are none. */
   readonly note?: string | undefined;
 }
@@ -67,7 +67,7 @@ async function decodeValueOutput(
   const whole = output.subarray(keyLine.length);
   // A terminal has then also changed each byte of a binary value that looks like a line end.
   if (keyLine.endsWith('\r\n') && !/^[{a]/.test(whole.toString('latin1', 0, 1))) {
-    return { text: '', problem: 'notWhole' };
+    return { text: '', problem: 'terminal' };
   }
   const asGiven = await decode(key, whole);
   // The last byte of a value itself can be that of a line end.
@@ -83,9 +83,19 @@ async function decodeValueOutput(
   const isWhole = !content.problem && (format === 'yaml' || content.object !== undefined);
   return {
     text: withLineEnd((format === 'json' ? renderJson : renderYaml)(content, options)),
-    problem: isWhole ? undefined : 'notWhole',
+    problem: isWhole ? undefined : explainUndecoded(content, whole),
     note: describeUnnamedFields([{ key, content }]),
   };
+}
+
+/** @param given The bytes as they were given, with the line end after the value. */
+function explainUndecoded({ kind, problem }: DecodedValue, given: Buffer): DecodedOutput['problem'] {
+  // A terminal puts a carriage return before every line feed, and each object in protobuf contains a line feed.
+  const text = given.toString('latin1');
+  if (problem && text.startsWith('k8s\0\r\n') && !/(?<!\r)\n/.test(text)) {
+    return 'terminal';
+  }
+  return kind === undefined && (!problem || problem.code === 'badEnvelope') ? 'noKind' : 'notWhole';
 }
 
 interface DecodedEntry {

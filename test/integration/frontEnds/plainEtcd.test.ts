@@ -73,6 +73,32 @@ describe('the command line in the place of etcdctl', function () {
     assert.match(await run('decode', Buffer.from(dump.join('\r\n'))), /(?<!a)a{48}b.*exit 0$/s);
     const changed = Buffer.from(`${key}\n${bytes.toString('latin1')}\n`.replaceAll('\n', '\r\n'), 'latin1');
     assert.match(await run('decode', changed), /A terminal changes bytes.*exit [12]$/s);
+    assert.match(await run('decode', changed.subarray(key.length + 2)), /A terminal changes bytes.*exit [12]$/s);
+  });
+
+  it('blames no terminal for a value that is cut off, or that names no kind', async () => {
+    const key = '/registry/pods/default/crashing';
+    const { bytes } = await runCommandLine(['get', key, '-o', 'raw', '--snapshot', recordedSnapshot]);
+    const withoutKind = Buffer.from('k8s\0\n\x04\n\0\x12\0\x12\x07\n\x05ADDED', 'latin1');
+    const withoutEnvelope = Buffer.from('\n\x05\n\x03web\x10\x01', 'latin1');
+    const cases = [
+      [bytes.subarray(0, 200), /it is cut off, corrupted/],
+      [withoutKind, /names no kind/],
+      [withoutEnvelope, /names no kind/],
+    ] as const;
+    for (const [value, message] of cases) {
+      const answer = await run('decode -o json', value);
+      assert.match(answer, message);
+      assert.match(answer, /exit 1$/);
+      assert.doesNotMatch(answer, /terminal/);
+    }
+  });
+
+  it('names a field that Kubernetes 1.38 has added, and says that its JSON lacks a field of a later release', async () => {
+    const pod = (tag: string) =>
+      Buffer.from(`k8s\0\n\t\n\x02v1\x12\x03Pod\x12\x10\n\x05\n\x03web\x12\x07${tag}\x04blue`, 'latin1');
+    assert.match(await run('decode -o json', pod('\xea\x02')), /"podNetwork": "blue"/);
+    assert.match(await run('decode -o json', pod('\xfa\x7f')), /spec.*2047|2047.*spec/);
   });
 
   it('names each directory that the deletion of a prefix reaches, and asks for more than --yes @slow', async () => {
