@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import { hasCode } from '#core/base/errors';
+import { isUsualStorageVersion } from '#core/inspection/storageVersions';
 import { storedVersions } from '#core/inspection/storedVersions';
 import { storedKeys } from '#test/support/kubernetesA';
 import { MemoryReader } from '#test/support/memoryReader';
@@ -161,5 +162,14 @@ describe('storedVersions', () => {
         hasCode(error, 'configuration.invalid'),
       );
     }
+  });
+});
+
+describe('the versions that every API server is expected to read', () => {
+  it('include a beta version only as long as the newest release reads it', () => {
+    assert.ok(isUsualStorageVersion('HorizontalPodAutoscaler', 'autoscaling/v2'));
+    assert.ok(isUsualStorageVersion('CronJob', 'batch/v1beta1'));
+    assert.ok(!isUsualStorageVersion('HorizontalPodAutoscaler', 'autoscaling/v2beta1'));
+    assert.ok(!isUsualStorageVersion('HorizontalPodAutoscaler', 'autoscaling/v2beta2'));
   });
 });
