@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { runCommandLine } from '#test/support/commandLine';
-import { findNodePrograms } from '#test/support/controlPlane/findKubernetes';
+import { findKubectl, releaseUnderTest } from '#test/support/controlPlane/findKubernetes';
 import { type ControlPlane, startControlPlane } from '#test/support/controlPlane/startControlPlane';
 import { readCells, recordedSnapshot, recordedTables } from '#test/support/kubectlTables';
 import { createTableObjects, tableRequests } from './tableObjects';
@@ -18,6 +18,11 @@ const optionRequests = [
   'po/addressed node/ready -n default',
   'po -A --field-selector=status.phase!=Running,spec.nodeName=ready',
   'nodes --field-selector metadata.name==ready -o=wide',
+  'jobs -n default --field-selector status.successful=0',
+  'jobs -n default --field-selector status.successful!=0',
+  'rc -n default --field-selector status.replicas=0',
+  'events -n default --field-selector source=kubelet',
+  'events -n default --field-selector source!= -o custom-columns=:.metadata.name',
   'po -n default --sort-by=.status.phase --no-headers -o custom-columns=:.status.phase',
   'po -n default --sort-by={.metadata.name}',
   "po -n default -o 'jsonpath={.items[*].metadata.name}'",
@@ -35,7 +40,7 @@ describe('the tables of get, beside those of kubectl', function () {
   let runKubectl: (words: readonly string[]) => string;
   const answers: Record<string, readonly string[]> = {};
   before(async () => {
-    const kubectl = join(await findNodePrograms(), 'kubectl');
+    const kubectl = await findKubectl();
     plane = await startControlPlane();
     await plane.freeze();
     await createTableObjects(plane.api);
@@ -44,7 +49,7 @@ describe('the tables of get, beside those of kubectl', function () {
     for (const request of tableRequests) {
       answers[request] = runKubectl(request.split(' ')).split('\n');
     }
-    if (process.env.ETCDSCOPE_UPDATE) {
+    if (process.env.ETCDSCOPE_UPDATE && releaseUnderTest === '1.38') {
       await plane.etcd.etcdctl(['snapshot', 'save', recordedSnapshot]);
       await writeFile(recordedSnapshot, gzipSync(await readFile(recordedSnapshot)));
       await writeFile(recordedTables, `${JSON.stringify(answers, undefined, 2)}\n`);

@@ -4,6 +4,7 @@
  */
 
 import type { ApiClient } from '#test/support/controlPlane/apiClient';
+import { releaseUnderTest } from '#test/support/controlPlane/findKubernetes';
 import { retryWhile } from '#test/support/eventually';
 
 interface Staged {
@@ -12,6 +13,9 @@ interface Staged {
   readonly isDeleted?: boolean;
   readonly [field: string]: unknown;
 }
+
+/** The tables are those of 1.38. For the states that depend on this flag, an API server 1.34 prints other cells. */
+const isNewest = releaseUnderTest === '1.38';
 
 const past = '2024-01-01T00:00:00Z';
 const container = (name: string, more = {}) => ({ name, image: 'app', ...more });
@@ -74,7 +78,10 @@ const pods = {
   completed: pod('Succeeded', [completed]),
   'half-completed': pod('Running', [completed, running]),
   'half-ready': pod('Running', [completed, running], { status: { conditions: conditions('Ready') } }),
-  'half-failed': pod('Failed', [completed, ended(1, { reason: 'Error' })]),
+  ...(isNewest && {
+    'half-failed': pod('Failed', [completed, ended(1, { reason: 'Error' })]),
+    'partly-failed': pod('Running', [completed, running, ended(3), ended(1, { reason: 'Error' })]),
+  }),
   evicted: { spec: { containers }, status: { phase: 'Failed', reason: 'Evicted' } },
   init: initializing([completed, { ...running, ready: false }]),
   'init-crashing': initializing([{ ...waiting('CrashLoopBackOff'), ...restarted }]),
@@ -320,6 +327,7 @@ const objects: Readonly<Record<string, Readonly<Record<string, Staged>>>> = {
           kubeletVersion: 'v1.34.3',
           osImage: 'Debian GNU/Linux 12',
           kernelVersion: '6.1.0',
+          ...(isNewest && { architecture: 'arm64' }),
           containerRuntimeVersion: 'containerd://2.1.0',
         },
       },

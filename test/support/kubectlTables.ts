@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { repositoryRoot } from './repositoryRoot';
 
 /**
- * Written by controlPlane/kubectlTables.test.ts with ETCDSCOPE_UPDATE=1: a snapshot, and what kubectl printed for each
- * request.
+ * Written by controlPlane/kubectlTables.test.ts on 1.38 with ETCDSCOPE_UPDATE=1: a snapshot, and what kubectl printed
+ * for each request.
  */
 export const recordedSnapshot = join(repositoryRoot, 'test/fixtures/tables/snapshot.db.gz');
 export const recordedTables = join(repositoryRoot, 'test/fixtures/tables/kubectl.json');

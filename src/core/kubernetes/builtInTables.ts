@@ -1,5 +1,5 @@
 /**
- * The tables that kubectl prints for built-in resources, as the API server of Kubernetes 1.34 makes them.
+ * The tables that kubectl prints for built-in resources, as the API server of Kubernetes 1.38 makes them.
  * test/controlPlane/kubectlTables.test.ts compares each cell.
  */
 import type { DecodedValue } from './decodedValue';
@@ -190,6 +190,11 @@ const nodeAddress = (type: string) => (node: JsonValue) =>
   ) ?? noneCell;
 const nodeInfo = (field: string) => (node: JsonValue) => textAt(node, 'status', 'nodeInfo', field) || '<unknown>';
 
+function nodeKernel(node: JsonValue): string {
+  const architecture = textAt(node, 'status', 'nodeInfo', 'architecture');
+  return nodeInfo('kernelVersion')(node) + (architecture ? ` (${architecture})` : '');
+}
+
 const modeNames = { ReadWriteOnce: 'RWO', ReadOnlyMany: 'ROX', ReadWriteMany: 'RWX', ReadWriteOncePod: 'RWOP' };
 const accessModes = (part: string) => (object: JsonValue) =>
   Object.entries(modeNames)
@@ -379,7 +384,7 @@ const tables = new Map<string, TableLayouts>(
         'INTERNAL-IP': { wide: nodeAddress('InternalIP') },
         'EXTERNAL-IP': { wide: nodeAddress('ExternalIP') },
         'OS-IMAGE': { wide: nodeInfo('osImage') },
-        'KERNEL-VERSION': { wide: nodeInfo('kernelVersion') },
+        'KERNEL-VERSION': { wide: nodeKernel },
         'CONTAINER-RUNTIME': { wide: nodeInfo('containerRuntimeVersion') },
       },
       judgeBy(nodeStatus, { Ready: 'good', NotReady: 'bad', 'NotReady,SchedulingDisabled': 'bad' }),

@@ -1,5 +1,6 @@
 /**
- * The option `--field-selector` of kubectl (kubernetes.io/docs/concepts/overview/working-with-objects/field-selectors).
+ * The option `--field-selector` of kubectl. Source: AddFieldLabelConversionFunc in pkg/apis of Kubernetes 1.38, and the
+ * functions for selectable fields in pkg/registry.
  */
 import { EtcdscopeError } from '../base/errors';
 import { fieldAt, type JsonValue } from './json';
@@ -27,18 +28,39 @@ const selectableFields: ReadonlyMap<string, readonly string[]> = new Map(
       'involvedObject.fieldPath',
       'reason',
       'reportingComponent',
+      'source',
       'type',
     ],
     secrets: ['type'],
     services: ['spec.clusterIP', 'spec.type'],
     namespaces: ['status.phase'],
     nodes: ['spec.unschedulable'],
+    replicationcontrollers: ['status.replicas'],
+    jobs: ['status.successful'],
     certificatesigningrequests: ['spec.signerName'],
+    clustertrustbundles: ['spec.signerName'],
+    podcertificaterequests: ['spec.signerName', 'spec.podName', 'spec.nodeName'],
+    resourceslices: ['spec.nodeName', 'spec.driver', 'spec.pool.name'],
   }),
 );
 
-/** An object omits these fields if they are false. */
-const flags: ReadonlySet<string> = new Set(['spec.hostNetwork', 'spec.unschedulable']);
+/** Returns a field as the API server compares it. An object omits flags that are false, and counts that are 0. */
+function readField(object: JsonValue, field: string): string {
+  const at = (path: string) => fieldAt(object, path.split('.'));
+  switch (field) {
+    case 'spec.hostNetwork':
+    case 'spec.unschedulable':
+      return String(at(field) ?? false);
+    case 'status.replicas':
+      return String(at(field) ?? 0);
+    case 'status.successful':
+      return String(at('status.succeeded') ?? 0);
+    case 'source':
+      return String(at('source.component') || at('reportingComponent') || '');
+    default:
+      return String(at(field) ?? '');
+  }
+}
 
 /**
  * Returns the test for a selector such as `status.phase!=Running,spec.nodeName=worker-1`.
@@ -52,9 +74,7 @@ export function compileFieldSelector(selector: string, resource: string): (objec
     if (!fields.includes(field)) {
       throw new EtcdscopeError('input.badOption', { reason: 'field', name: term, found: fields.join(', ') });
     }
-    const path = field.split('.');
-    const unset = flags.has(field) ? 'false' : '';
-    return (object: JsonValue) => (String(fieldAt(object, path) ?? unset) === wanted) === (operator !== '!=');
+    return (object: JsonValue) => (readField(object, field) === wanted) === (operator !== '!=');
   });
   return object => tests.every(test => test(object));
 }

@@ -1,4 +1,4 @@
-/** The columns of a Pod. Their rules are those of printPod in pkg/printers/internalversion of Kubernetes 1.34. */
+/** The columns of a Pod. Their rules are those of printPod in pkg/printers/internalversion of Kubernetes 1.38. */
 
 import {
   isBeingDeleted,
@@ -106,7 +106,7 @@ function summarizePod(pod: JsonValue): ObjectSummary {
     each => each.ready === true && isJsonObject(objectAt(each, 'state').running),
   ).length;
   const reason = containers.map(explainContainer).find(Boolean) ?? init.reason ?? explainPhase(pod);
-  const status = explainDeletion(pod) ?? (reason === 'Completed' && running > 0 ? explainPartlyCompleted(pod) : reason);
+  const status = explainDeletion(pod) ?? (reason === 'Completed' ? explainCompleted(pod, containers, running) : reason);
   const ready = running + init.readySidecars;
   const total = listAt(pod, 'spec', 'containers').length + init.allSidecars;
   const restarts = countRestarts(hasStarted ? [...init.sidecars, ...containers] : init.reached);
@@ -115,7 +115,7 @@ function summarizePod(pod: JsonValue): ObjectSummary {
   return {
     cells: [`${ready}/${total}`, status, restarts, objectAge(pod)],
     status: status === 'Running' && ready < total ? `Running ${ready}/${total}` : status,
-    // kubectl shows the reason of the first container, which can be Completed in a Pod that has failed.
+    // A Pod can have failed although all its containers are Completed.
     health: textAt(pod, 'status', 'phase') === 'Failed' ? 'bad' : judgeStatus(status, isServing),
   };
 }
@@ -170,8 +170,13 @@ function explainPhase(pod: JsonValue): string {
   return isGated ? 'SchedulingGated' : textAt(pod, 'status', 'reason') || textAt(pod, 'status', 'phase') || '';
 }
 
-function explainPartlyCompleted(pod: JsonValue): string {
-  return isConditionTrue(pod, 'Ready') ? 'Running' : 'NotReady';
+/** Returns the status of a Pod whose first container has completed. The others can still run, or can have failed. */
+function explainCompleted(pod: JsonValue, containers: readonly JsonObject[], running: number): string {
+  if (running > 0 && isConditionTrue(pod, 'Ready')) {
+    return 'Running';
+  }
+  const failed = containers.find(each => numberAt(each, 'state', 'terminated', 'exitCode'));
+  return (failed && explainContainer(failed)) ?? (running > 0 ? 'NotReady' : 'Completed');
 }
 
 function explainDeletion(pod: JsonValue): string | undefined {
