@@ -91,6 +91,7 @@ const subjects = {
       'core/kubernetes',
       'directEdits',
       'health/lostQuorum',
+      'judgedValidation',
       'keysAsFiles',
       'mainTasks',
       'reload',

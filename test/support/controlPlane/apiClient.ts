@@ -42,8 +42,8 @@ export class ApiClient {
     return JSON.parse((await this.send('POST', path, { object })) ?? '');
   }
 
-  async replace(path: string, object: object): Promise<void> {
-    await this.send('PUT', path, { object });
+  async replace(path: string, object: object): Promise<ApiObject> {
+    return JSON.parse((await this.send('PUT', path, { object })) ?? '');
   }
 
   /** A server-side apply. The path must have a `fieldManager`. */

@@ -62,7 +62,7 @@ export const resourceAmount: Rule = amount => {
 
 const hasSidecarPolicy = (container: Field) => container.at('restartPolicy').is('Always');
 const probeTarget = { port: [required, ...portOrName] };
-const userId = range(0, 2 ** 31 - 1);
+export const userId = range(0, 2 ** 31 - 1);
 const keyReference = { name: [required, dnsSubdomain], key: [required, format('dataKey')] };
 
 /** Labels and annotations can be selected by a subscript. */
@@ -187,7 +187,13 @@ export const containerRules: RuleTable = {
   },
   'core.LifecycleHandler': { '.': exactlyOne('exec httpGet tcpSocket sleep') },
   'core.ExecAction': { command: required },
-  'core.HTTPGetAction': { ...probeTarget, scheme: oneOf('HTTP HTTPS') },
+  'core.HTTPGetAction': {
+    ...probeTarget,
+    scheme: oneOf('HTTP HTTPS'),
+    protocol: [oneOf('HTTP1 HTTP2'), when(field => field.is('HTTP2'), forbiddenIf('scheme', 'HTTPS'))],
+    host: forbiddenIf('protocol', 'HTTP2'),
+  },
+  'core.GRPCAction': { mode: oneOf('Plaintext TLS') },
   'core.HTTPHeader': { name: [required, format('headerName')] },
   'core.TCPSocketAction core.GRPCAction': probeTarget,
   'core.SleepAction': { seconds: notNegative },

@@ -131,6 +131,8 @@ export const deviceRules: RuleTable = {
     perDeviceNodeSelection: onlyTrue,
     devices: namedList(128),
     sharedCounters: namedList(8),
+    skipNodeOperations: unique(),
+    'skipNodeOperations.*': oneOf('NodePrepareResources NodeUnprepareResources *'),
   },
   'resource.ResourcePool': {
     name: [required, ...poolName],
@@ -147,6 +149,8 @@ export const deviceRules: RuleTable = {
     allNodes: onlyTrue,
     bindingConditions: maxItems(4),
     bindingFailureConditions: maxItems(4),
+    'bindingConditions.*': qualifiedName,
+    'bindingFailureConditions.*': qualifiedName,
   },
   'resource.CounterSet resource.DeviceCounterConsumption': { counters: [required, keys(dnsLabel)] },
   'resource.DeviceCounterConsumption': { counterSet: [required, dnsLabel] },

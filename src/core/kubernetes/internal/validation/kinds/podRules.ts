@@ -70,6 +70,15 @@ const sleepsWithinGracePeriod: Rule = spec => {
   }
 };
 
+/** Which signals exist depends on the operating system. */
+const stopSignals: Rule = spec => {
+  for (const signal of containersOf(spec).map(container => container.at('lifecycle.stopSignal'))) {
+    if (signal.isSet && !spec.at('os.name').isSet) {
+      signal.refuse('onlyWith', { when: 'os.name' });
+    }
+  }
+};
+
 /** The fields that a Job or a Pod can still change before it is scheduled. */
 export const placement = 'nodeSelector affinity.nodeAffinity';
 
@@ -124,7 +133,7 @@ export const podRules: RuleTable = {
     'spec.ephemeralContainers': forbidden,
   },
   'core.PodSpec': {
-    '.': [containerNames, references, hostPorts, sleepsWithinGracePeriod],
+    '.': [containerNames, references, hostPorts, sleepsWithinGracePeriod, stopSignals],
     containers: required,
     'initContainers.*': initContainer,
     volumes: unique('name'),
@@ -132,6 +141,7 @@ export const podRules: RuleTable = {
     dnsPolicy: oneOf('ClusterFirst ClusterFirstWithHostNet Default None'),
     dnsConfig: requiredIf('dnsPolicy', 'None'),
     'dnsConfig.nameservers': when(list => list.parent?.sibling('dnsPolicy').is('None') === true, required),
+    podNetwork: [oneOf('Default Isolated'), forbiddenIf('hostNetwork')],
     nodeSelector: labels,
     serviceAccountName: dnsSubdomain,
     nodeName: dnsSubdomain,

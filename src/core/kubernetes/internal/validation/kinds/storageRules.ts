@@ -4,6 +4,7 @@ import {
   allowedIf,
   alone,
   amountOf,
+  atLeastOne,
   atMostOne,
   dnsLabel,
   dnsSubdomain,
@@ -36,7 +37,7 @@ import {
   when,
   words,
 } from '../rules';
-import { podField } from './containerRules';
+import { podField, userId } from './containerRules';
 import { annotations, entrySize, labels, maxTotal } from './metadataRules';
 
 const sharedSources =
@@ -98,7 +99,7 @@ const parameters = [keys(required), maxItems(512), maxTotal(256 * 1024, entrySiz
 export const storageRules: RuleTable = {
   // A volume without a source is an emptyDir.
   'core.Volume': { '.': atMostOne(podSources), name: [required, dnsLabel] },
-  'core.EmptyDirVolumeSource': { sizeLimit: notNegativeAmount },
+  'core.EmptyDirVolumeSource': { sizeLimit: notNegativeAmount, mode: range(0, 0o1777) },
   'core.HostPathVolumeSource core.LocalVolumeSource': { path: [required, format('descendingPath')] },
   'core.HostPathVolumeSource': {
     type: oneOf(['', ...words('DirectoryOrCreate Directory FileOrCreate File Socket CharDevice BlockDevice')]),
@@ -107,6 +108,20 @@ export const storageRules: RuleTable = {
   'core.SecretVolumeSource': { secretName: required, defaultMode: fileMode },
   'core.DownwardAPIVolumeSource': { defaultMode: fileMode },
   'core.ProjectedVolumeSource': { defaultMode: fileMode, sources: projectedPaths },
+  'core.ConfigMapVolumeSource core.SecretVolumeSource core.DownwardAPIVolumeSource core.ProjectedVolumeSource': {
+    defaultUser: userId,
+  },
+  'core.KeyToPath core.DownwardAPIVolumeFile': { user: userId },
+  'core.ServiceAccountTokenProjection core.ClusterTrustBundleProjection core.PodCertificateProjection': {
+    user: userId,
+  },
+  'core.PodCertificateProjection': {
+    '.': atLeastOne('credentialBundlePath keyPath certificateChainPath'),
+    signerName: required,
+    keyType: [required, oneOf('RSA3072 RSA4096 ECDSAP256 ECDSAP384 ECDSAP521 ED25519 MLDSA44 MLDSA65 MLDSA87')],
+    maxExpirationSeconds: range(3600, 91 * 24 * 3600),
+    ...sameFor('', 'credentialBundlePath keyPath certificateChainPath', filePath.slice(1)),
+  },
   'core.VolumeProjection': {
     '.': atMostOne('secret configMap downwardAPI serviceAccountToken clusterTrustBundle podCertificate'),
   },
@@ -126,7 +141,7 @@ export const storageRules: RuleTable = {
   'core.PersistentVolumeClaimVolumeSource': { claimName: required },
   'core.EphemeralVolumeSource': { volumeClaimTemplate: required },
   'core.PersistentVolumeClaimTemplate': { 'metadata.labels': labels, 'metadata.annotations': annotations },
-  'core.ImageVolumeSource': { pullPolicy },
+  'core.ImageVolumeSource': { reference: required, pullPolicy },
   'core.NFSVolumeSource': { server: required, path: [required, format('absolutePath')] },
   'core.CSIVolumeSource': { driver: driverName, 'nodePublishSecretRef.name': required },
   'core.CSIPersistentVolumeSource': {

@@ -134,6 +134,12 @@ const scalableVersion = when(
   matches(/^[^/]+\/[^/]*$/),
 );
 
+/** Only a metric that does not come from the Pods can scale a workload up from zero. */
+const enoughReplicas: Rule = field => {
+  const types = field.sibling('metrics').all('*.type');
+  (types.some(type => type.is('Object', 'External')) ? notNegative : positive)(field);
+};
+
 export const workloadRules: RuleTable = {
   'apps.Deployment apps.DaemonSet apps.ReplicaSet': { spec: required, 'spec.selector': immutable },
   'apps.StatefulSet': {
@@ -153,8 +159,8 @@ export const workloadRules: RuleTable = {
   'apps.DeploymentSpec': { progressDeadlineSeconds: afterMinReady },
   'apps.DeploymentStrategy': { type: oneOf('RollingUpdate Recreate'), rollingUpdate: forbiddenIf('type', 'Recreate') },
   'apps.RollingUpdateDeployment': { maxUnavailable: [...share, canProgress], maxSurge: countOrPercent },
-  'apps.DaemonSetUpdateStrategy apps.StatefulSetUpdateStrategy': { type: oneOf('RollingUpdate OnDelete') },
   'apps.DaemonSetUpdateStrategy': {
+    type: oneOf('RollingUpdate OnDelete'),
     rollingUpdate: when(
       update => update.sibling('type').is('RollingUpdate'),
       fields({ maxUnavailable: [...share, canProgress], maxSurge: share }),
@@ -165,7 +171,10 @@ export const workloadRules: RuleTable = {
     ),
   },
   'apps.StatefulSetSpec': { podManagementPolicy: oneOf('OrderedReady Parallel'), serviceName: dnsLabel },
-  'apps.StatefulSetUpdateStrategy': { rollingUpdate: forbiddenIf('type', 'OnDelete') },
+  'apps.StatefulSetUpdateStrategy': {
+    type: oneOf('RollingUpdate OnDelete Recreate'),
+    rollingUpdate: forbiddenIf('type', 'OnDelete Recreate'),
+  },
   'apps.RollingUpdateStatefulSetStrategy': { partition: notNegative, maxUnavailable: [...share, positiveAmount] },
   'apps.StatefulSetOrdinals': { start: notNegative },
   'apps.StatefulSetPersistentVolumeClaimRetentionPolicy': {
@@ -244,7 +253,7 @@ export const workloadRules: RuleTable = {
   'autoscaling.HorizontalPodAutoscalerSpec': {
     scaleTargetRef: required,
     'scaleTargetRef.apiVersion': scalableVersion,
-    minReplicas: [positive, notAbove('maxReplicas')],
+    minReplicas: [enoughReplicas, notAbove('maxReplicas')],
     maxReplicas: [required, positive],
     targetCPUUtilizationPercentage: positive,
   },
