@@ -7,13 +7,13 @@
 
 /** The releases or commits that were read. */
 const programs = {
-  kubeadm: 'kubernetes/kubernetes v1.34.3, cmd/kubeadm/app',
+  kubeadm: 'kubernetes/kubernetes v1.38.0 and v1.34.3, cmd/kubeadm/app',
   systemd: 'systemd 252',
   docker: 'Docker 27',
   linux: 'Linux 6.1',
   glibc: 'glibc 2.36',
-  kubelet: 'kubernetes/kubernetes v1.34.3 and v1.23.17, pkg/kubelet',
-  apiServer: 'kubernetes/apiserver v0.34.3 and v0.15.12, pkg',
+  kubelet: 'kubernetes/kubernetes v1.38.0, v1.34.3 and v1.23.17, pkg/kubelet',
+  apiServer: 'kubernetes/apiserver v0.38.0, v0.34.3 and v0.15.12, pkg',
   k3s: 'k3s-io/k3s c5b15879 (1.35) and 84ded911 (2023), pkg; RKE2 embeds it',
   kine: 'k3s-io/kine v0.17.8, pkg; k3s embeds it',
   rke2: 'rancher/rke2 6ce1a801 and v1.28.10, pkg',

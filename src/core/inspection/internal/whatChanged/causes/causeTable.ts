@@ -1,7 +1,7 @@
 /**
  * Stage 3: for each symptom and each reason that Kubernetes gives for it, the edges and the fields that can cause it. A
- * new kind of cause is a row here, or an edge in `edgeTypes.ts`. The reasons are those of Kubernetes 1.34.3, and the
- * paths are in its repository.
+ * new kind of cause is a row here, or an edge in `edgeTypes.ts`. The reasons are those of Kubernetes 1.34.3 and
+ * 1.38.0, and the paths are in its repository.
  */
 
 import { textAt } from '../../../../kubernetes/json';
@@ -174,7 +174,7 @@ const sections: readonly Section[] = [
     fitting(['mounts', 'refersTo'], takesStorage),
     related(own, isRollout)),
   when(['configuration'], /runAsNonRoot|runAsUser/, named(own, rollsOut(/securityContext|\.image$/))),
-  when(['configuration'], /Multi-Attach/, fitting(own, either(isScaledUp, has(/^spec\.strategy/))), fitting(['conflictsWith'], isImposed)),
+  when(['configuration'], /Multi-Attach|Waiting for detach/, fitting(own, either(isScaledUp, has(/^spec\.strategy/))), fitting(['conflictsWith'], isImposed)),
   when(['configuration'], /driver|attach/i, fitting(['mounts', 'refersTo', 'operatedBy'], isAltered)),
   when(['configuration'], /sandbox/i, fitting(['networkedBy'], isAltered), follows('fitting', ['networkedBy'], down)),
   when(['memory'], always,
