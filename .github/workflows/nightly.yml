@@ -15,15 +15,15 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [unit, integration, versions, kubernetes, nodes, host, journeys, release]
+        part: [unit, integration, versions, kubernetes-1.34, kubernetes-1.38, nodes, host, journeys, release]
     runs-on: ubuntu-latest
-    # etcd 3.4, sshd, kubectl and the test data of Kubernetes come from Debian's archive.
+    # etcd 3.4, sshd and kubectl come from Debian's archive.
     container:
       image: node:20-bookworm
       # Nodes require namespaces, and an overlay cannot be written on the container's own overlay.
       options: --init --shm-size=1g ${{ matrix.part == 'nodes' && '--privileged --volume /tmp' || '' }}
-    # With the build of their disks, the nodes take 65 minutes on two cores.
-    timeout-minutes: ${{ matrix.part == 'nodes' && 100 || 60 }}
+    # With the build of their disks, the nodes take 65 minutes on two cores. Compiling Kubernetes takes 20 minutes of one.
+    timeout-minutes: ${{ (matrix.part == 'nodes' || matrix.part == 'kubernetes-1.38') && 100 || 60 }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -64,10 +64,16 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      # For the test data of Kubernetes.
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: '1.26'
+          check-latest: true
+          cache: false
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - run: npm test -- unit integration-3.5 control-plane host-development --coverage
+      - run: npm test -- unit integration-3.5 control-plane-1.34 host-development --coverage
       - if: always()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

@@ -41,7 +41,7 @@ export const logFolder = join(root, 'test-results/logs');
 const support = 'dist/tests/test/support';
 const withoutSlow = { except: '@slow' };
 /** Go compiles these on all processors, so no test starts before they are built. */
-const compiled = ['etcd-3.7', 'etcd-3.6', 'kine-0.17', 'kine-0.13', 'node-disks'];
+const compiled = ['etcd-3.7', 'etcd-3.6', 'kine-0.17', 'kine-0.13', 'kubernetes-1.38', 'node-disks'];
 const inWindow = ['package', 'build', 'etcd-3.5', 'vscode'];
 
 /** In the order in which they start. Each comes after those that it waits for. @type {readonly Suite[]} */
@@ -70,7 +70,8 @@ const suites = [
   ),
   mocha('unit', { quick: withoutSlow, needs: ['package', 'build'], load: loads.computing }),
   mocha('translations', { quick: { except: 'are complete' }, needs: ['build'], load: loads.waiting }),
-  mocha('control-plane', { folder: 'controlPlane', needs: ['build', 'etcd-3.5', 'kubernetes'], load: loads.servers }),
+  controlPlane('1.34', []),
+  controlPlane('1.38', ['kubernetes-1.38']),
   mocha('nodes', { needs: ['build', 'etcd-3.5', 'node-disks'], load: loads.all, maxProcesses: 1 }, 600_000),
   integration('3.5', { quick: { ...withoutSlow, paths: quickPaths, maxProcesses: 3 } }),
   integration('3.4', { selection: { only: '@oldEtcd|@newEtcd' } }),
@@ -93,7 +94,8 @@ const parts = {
   unit: ['types', 'lint', 'unit', 'translations'],
   integration: ['integration-3.5'],
   versions: ['integration-3.4', 'integration-3.6', 'integration-3.7', 'kine'],
-  kubernetes: ['control-plane'],
+  'kubernetes-1.34': ['control-plane-1.34'],
+  'kubernetes-1.38': ['control-plane-1.38'],
   nodes: ['nodes'],
   host: ['host'],
   journeys: ['e2e'],
@@ -135,6 +137,16 @@ function integration(version, options) {
     load: loads.servers,
     environment: { ETCDSCOPE_ETCD: version },
     ...options,
+  });
+}
+
+/** The controllers and the scheduler are those of 1.34 for each release of the API server. @returns {Suite} */
+function controlPlane(release, needs) {
+  return mocha(`control-plane-${release}`, {
+    folder: 'controlPlane',
+    needs: ['build', 'etcd-3.5', 'kubernetes', ...needs],
+    load: loads.servers,
+    environment: { ETCDSCOPE_KUBERNETES: release },
   });
 }
 
