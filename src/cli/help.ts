@@ -57,7 +57,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     audit: ['', '--snapshot backup.db -o junit'],
     space: ['', '--snapshot backup.db'],
     leftovers: ['', '--fail-on warning'],
-    'upgrade-check kubernetes': ['1.37', '1.37 --snapshot backup.db'],
+    'upgrade-check kubernetes': ['1.38', '1.38 --snapshot backup.db'],
     'upgrade-check etcd': ['3.6', '3.6 -o markdown'],
   },
   Maintain: {

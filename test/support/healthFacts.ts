@@ -20,7 +20,7 @@ export function statusFacts(
   return {
     value: {
       header: { clusterId: 99n, memberId: id, revision: 5000n, raftTerm: 7n },
-      version: '3.5.36',
+      version: '3.5.37',
       databaseSize: 100_000n,
       databaseSizeInUse: 90_000n,
       leader: 1n,

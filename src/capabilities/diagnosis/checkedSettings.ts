@@ -6,6 +6,7 @@ import type { DiagnosedCluster } from '#core/diagnosis/diagnosedCluster';
 import { evidenceWithoutLine } from '#core/diagnosis/evidence';
 import type { SettingsGap, SettingsJudgement } from '#core/diagnosis/settingProblem';
 import { firstTexts, nameText } from '#report/messageText';
+import { newestEtcdText } from '../newestReleaseTexts';
 import { minorsText } from './settingTexts';
 import { placeText } from './unreadSection';
 
@@ -30,7 +31,7 @@ function listText(names: readonly string[]): string {
   return firstTexts([...new Set(names)], maxNames, name => placeText(evidenceWithoutLine(name))).join(', ');
 }
 
-const gapTexts: Readonly<Record<SettingsGap['id'], (names: string) => string>> = {
+const gapTexts: Readonly<Record<SettingsGap['id'], (names: string, first: string) => string>> = {
   file: names => l10n.t('Not checked, because it was not given: {0}.', names),
   command: names => l10n.t('Not checked: the command that uses {0}, which can set more.', names),
   value: names => l10n.t('Not checked, because only the machine knows the value: {0}.', names),
@@ -40,7 +41,8 @@ const gapTexts: Readonly<Record<SettingsGap['id'], (names: string) => string>> =
       names,
     ),
   syntax: names => l10n.t('Not checked any further, because it is not valid YAML: {0}.', names),
-  release: names => l10n.t('etcdscope does not know the settings of etcd {0}.', names),
+  release: (names, first) =>
+    `${l10n.t('etcdscope does not know the settings of etcd {0}.', names)} ${newestEtcdText(first)}`,
 };
 
 /** Returns a sentence for each kind of thing that could not be judged. */
@@ -48,7 +50,7 @@ export function describeGaps(cluster: DiagnosedCluster): readonly string[] {
   const gaps = listJudgements(cluster).flatMap(judgement => judgement.gaps);
   return Object.entries(gapTexts).flatMap(([id, write]) => {
     const names = gaps.filter(gap => gap.id === id).map(({ name }) => name);
-    return names.length > 0 ? write(listText(names)) : [];
+    return names.length > 0 ? write(listText(names), names[0] ?? '') : [];
   });
 }
 

@@ -7,12 +7,15 @@ import type { Diagnosis } from '#core/diagnosis/diagnose';
 import { currentRun, type DiagnosedCluster, listPrintedEndpoints } from '#core/diagnosis/diagnosedCluster';
 import { second } from '#core/diagnosis/evidence';
 import type { Finding, RemarkId, SymptomId } from '#core/diagnosis/finding';
+import { findMemberVersion } from '#core/diagnosis/findingDetails';
 import { maxMembers } from '#core/diagnosis/knownMember';
 import { areHashesCompared } from '#core/diagnosis/membership';
+import { isNewerThanKnownEtcd, isUnknownEtcdRelease, parseEtcdRelease } from '#core/health/etcdReleases';
 import { countObservations } from '#core/health/histogram';
 import { isMajority } from '#core/health/memberState';
-import { millisecondsText, numberText } from '#report/messageText';
+import { millisecondsText, nameText, numberText } from '#report/messageText';
 import { goodIfSeen, type Verdict } from '#report/verdict';
+import { newestEtcdText } from '../newestReleaseTexts';
 import { wordsOf } from './causeText';
 import { describeGaps, hasOnlySettings, isNothingJudged } from './checkedSettings';
 import { describeCause } from './describeCause';
@@ -181,6 +184,14 @@ function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
   if (hasOnlySettings(cluster)) {
     return { level: 'information', sentence: describeSettings(diagnosis), detail };
   }
+  const newer = listVersions(cluster).find(isNewerThanKnownEtcd);
+  if (newer !== undefined) {
+    return {
+      level: findUnknownMinor(cluster) === undefined ? 'information' : 'warning',
+      sentence: l10n.t('No known fault found, but etcdscope does not know etcd {0} yet', nameText(newer)),
+      detail: `${newestEtcdText(newer)} ${detail}`.trim(),
+    };
+  }
   return goodIfSeen(
     isAllSeen,
     { sentence: l10n.t('No fault found'), detail },
@@ -197,10 +208,24 @@ function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
 
 /** Returns why a diagnosis can lack a fault that its input shows. */
 export function listGaps(diagnosis: Diagnosis): readonly string[] {
+  const unknown = hasOnlySettings(diagnosis.cluster) ? undefined : findUnknownMinor(diagnosis.cluster);
   return presentItems([
+    unknown !== undefined && newestEtcdText(unknown),
     isCut(diagnosis) && l10n.t('Some of the input was too large, or was cut off.'),
     ...(isNothingJudged(diagnosis.cluster) ? describeGaps(diagnosis.cluster) : []),
   ]);
+}
+
+function listVersions({ members }: DiagnosedCluster): readonly string[] {
+  return members.flatMap(member => findMemberVersion(member) ?? []);
+}
+
+/** Returns the version of a member whose minor release is unknown. Such a release can log its faults in other words. */
+function findUnknownMinor(cluster: DiagnosedCluster): string | undefined {
+  return listVersions(cluster).find(version => {
+    const release = parseEtcdRelease(version);
+    return release !== undefined && isUnknownEtcdRelease(release);
+  });
 }
 
 /** Returns true if a limit or a broken archive has ended the reading of a file, or has left out members. */

@@ -6,7 +6,7 @@ import { compareEtcdReleases, parseEtcdRelease } from './etcdReleases';
  * The date on which this list was last compared with etcd's changelogs and security advisories. Update it whenever you
  * check the list, even if you add nothing.
  */
-export const advisoriesCheckedOn = '2026-12-17';
+export const advisoriesCheckedOn = '2026-12-28';
 
 export interface Advisory {
   /** The public identifier, or a name of our own if there is none. */
@@ -123,6 +123,29 @@ export const advisories: readonly Advisory[] = [
     id: 'CVE-2026-73500',
     severity: 'warning',
     affected: ['3.4.0-', '3.5.0-3.5.32', '3.6.0-3.6.13', '3.7.0-3.7.0'],
+    needsTls: true,
+  },
+  // etcd-io/etcd#22386 is the fix. 3.4 has the same code. 3.6 was never affected.
+  {
+    id: 'permissionsDuringAlarm',
+    severity: 'warning',
+    affected: ['3.4.0-', '3.5.0-3.5.35'],
+    needsAuthentication: true,
+  },
+  // etcd-io/etcd#23024, #22867 and #23026 are the fixes. 3.4 has the same code.
+  {
+    id: 'emptyRangeEnd',
+    severity: 'warning',
+    affected: ['3.4.0-', '3.5.0-3.5.36', '3.6.0-3.6.17', '3.7.0-3.7.4'],
+    needsAuthentication: true,
+  },
+  // Requires a user whose name is the common name of the member's own certificate. The fixes (etcd-io/etcd#23150 to
+  // #23152) are merged, but not released. 3.4 has the same code.
+  {
+    id: 'gatewayIdentity',
+    severity: 'note',
+    affected: ['3.4.0-', '3.5.0-3.5.37', '3.6.0-3.6.18', '3.7.0-3.7.5'],
+    needsAuthentication: true,
     needsTls: true,
   },
 ];

@@ -28,10 +28,29 @@ const ends: ReadonlyMap<string, End> = new Map(
     }),
 );
 
-/** The releases of Kubernetes that can be a target, newest first. The API version of every object is known for them. */
-export const kubernetesReleases: readonly string[] = Array.from({ length: newestRelease - 15 }, (_, index) =>
-  releaseText(newestRelease - index),
-);
+/** The newest release that the tables know. */
+export const newestKubernetesRelease: string = releaseText(newestRelease);
+
+/** Returns true for a release that is newer than the tables, so that its API versions are unknown. */
+export function isUnknownKubernetesRelease(release: string): boolean {
+  return minorRelease(release) > newestRelease;
+}
+
+const oldestTarget = 16;
+
+/**
+ * Returns the releases to offer as the target of an upgrade: first the one after that of the nodes, even if the tables
+ * do not know it, and then the others, newest first. No older one is offered, because the table lacks the API versions
+ * that are too new for a release.
+ */
+export function listKubernetesTargets(current: string | undefined): readonly string[] {
+  const oldest = current === undefined ? oldestTarget : minorRelease(current);
+  const minors = new Set(current === undefined ? [] : [oldest + 1]);
+  for (let minor = Math.max(newestRelease, oldest); minor >= Math.max(oldest, oldestTarget); minor--) {
+    minors.add(minor);
+  }
+  return Array.from(minors, releaseText);
+}
 
 /**
  * Returns the minor release in `1.31`, `v1.31` or `v1.31.4+k3s1`.

@@ -6,6 +6,7 @@ import { judgeClusterCondition } from '../health/clusterCondition';
 import type { EtcdRelease } from '../health/etcdReleases';
 import {
   compareEtcdReleases,
+  isNewerThanKnownEtcd,
   isUnknownEtcdRelease,
   newestEtcdReleases,
   parseEtcdRelease,
@@ -61,6 +62,8 @@ export type UpgradeObstacle =
   | { readonly id: 'noTarget'; readonly targets: readonly string[] }
   /** The change can be possible, but the flags and the bugs of this minor release are unknown. */
   | { readonly id: 'unknownRelease'; readonly release: string }
+  /** A member runs a patch release whose bugs are unknown. The steps are still those of its minor release. */
+  | { readonly id: 'unknownPatch'; readonly release: string }
   | { readonly id: 'downgradeRunning'; readonly target: string }
   | { readonly id: 'outdated'; readonly members: readonly string[]; readonly required: string; readonly newest: string }
   | { readonly id: 'noSettings'; readonly source: string }
@@ -150,17 +153,22 @@ export function checkEtcdUpgrade(
   const change = { from, to, isDowngrade };
   const list = facts.memberList.value ?? [];
   const nameOf = namesIn(facts.members);
+  const unknownRelease = [to, from].find(release => isUnknownEtcdRelease(parseMinor(release)));
+  // No list has the flags that an unknown release refuses.
+  const checkable = unknownRelease === undefined ? configurations : [];
   const differences = records.map(({ source, members }) => ({ source, ...compareRecords(list, members) }));
   return {
     ...change,
     recommended: newestOf(to),
-    checkedFlags: configurations.filter(({ text }) => hasEtcdSettings(text)).map(({ source }) => source),
+    checkedFlags: checkable.filter(({ text }) => hasEtcdSettings(text)).map(({ source }) => source),
     checkedDatabases: records.map(({ source }) => source),
     obstacles: [
-      ...targetObstacles(facts, change),
+      ...(unknownRelease === undefined
+        ? targetObstacles(facts, change)
+        : [{ id: 'unknownRelease', release: unknownRelease } as const]),
       ...clusterObstacles(facts),
       ...releaseObstacles(facts, change),
-      ...configurations.flatMap(({ source, text }): UpgradeObstacle[] => {
+      ...checkable.flatMap(({ source, text }): UpgradeObstacle[] => {
         if (!hasEtcdSettings(text)) {
           return [{ id: 'noSettings', source }];
         }
@@ -186,14 +194,14 @@ function targetObstacles(
   facts: ClusterFacts,
   { from, to }: { readonly from: string; readonly to: string },
 ): readonly UpgradeObstacle[] {
-  const unknown = [to, from].find(release => isUnknownEtcdRelease(parseMinor(release)));
-  if (unknown !== undefined && Math.abs(parseMinor(to)[1] - parseMinor(from)[1]) <= 1) {
-    return [{ id: 'unknownRelease', release: unknown }];
-  }
   const targets = upgradeTargets(facts);
   // A downgrade that is under way is an obstacle already.
   const isPossible = from === to || targets.includes(to) || downgradeTarget(facts) !== undefined;
-  return isPossible ? [] : [{ id: 'noTarget', targets }];
+  if (!isPossible) {
+    return [{ id: 'noTarget', targets }];
+  }
+  const release = facts.members.map(({ status }) => status.value?.version ?? '').find(isNewerThanKnownEtcd);
+  return release === undefined ? [] : [{ id: 'unknownPatch', release }];
 }
 
 function clusterObstacles(facts: ClusterFacts): readonly UpgradeObstacle[] {

@@ -1,9 +1,11 @@
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { etcdUpgradeCapability } from '#capabilities/maintenance/index';
+import { newestEtcdText } from '#capabilities/newestReleaseTexts';
 import { withFilePurpose } from '#core/base/regularFile';
 import { readTextFile } from '#core/base/textFile';
 import { collectMembers } from '#core/health/collectMembers';
+import { newestEtcdReleases } from '#core/health/etcdReleases';
 import type { ClusterFacts } from '#core/health/healthFacts';
 import { clusterRelease, type MemberConfiguration, upgradeTargets } from '#core/operations/checkEtcdUpgrade';
 import { type MemberRecords, readMemberRecords } from '#core/operations/memberRecords';
@@ -60,14 +62,19 @@ async function chooseTarget(title: string, facts: ClusterFacts): Promise<string 
   }
   const targets = upgradeTargets(facts);
   if (targets.length === 0) {
-    void showInformationMessage(l10n.t('No release of etcd is known to which etcd {0} can change.', from));
+    const sentence = l10n.t('No release of etcd is known to which etcd {0} can change.', from);
+    void showInformationMessage(`${sentence} ${newestEtcdText(from)}`);
     return undefined;
   }
   const items = targets.map(label => ({
     label,
     description: Number(label.split('.')[1]) > Number(from.split('.')[1]) ? l10n.t('upgrade') : l10n.t('downgrade'),
   }));
-  const placeHolder = l10n.t('The members run etcd {0}: choose the release to change to', from);
+  const placeHolder = l10n.t(
+    'The members run etcd {0}: choose the release to change to. etcdscope knows releases up to {1}',
+    from,
+    newestEtcdReleases[0].join('.'),
+  );
   return (await showQuickPick(items, { title, placeHolder }))?.label;
 }
 

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { kubernetesUpgradeCapability, nodeRelease } from '#capabilities/maintenance/index';
+import { newestKubernetesText } from '#capabilities/newestReleaseTexts';
 import { findRegistries } from '#core/health/findRegistries';
-import { kubernetesReleases, minorRelease } from '#core/inspection/kubernetesReleases';
+import { isUnknownKubernetesRelease, listKubernetesTargets } from '#core/inspection/kubernetesReleases';
 import { shortened } from '#report/messageText';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 import { capabilityPage } from '../shared/panels/capabilityPage';
@@ -29,14 +30,12 @@ export function kubernetesUpgradePage(services: Services) {
 /** Asks for the target release. The first one is that after the release of the nodes. */
 async function chooseRelease(title: string, current: string | undefined): Promise<string | undefined> {
   const next = current === undefined ? undefined : `1.${Number(current.split('.')[1]) + 1}`;
-  // Objects in versions that are too new for an older release are not in the table.
-  const possible = kubernetesReleases.filter(release => minorRelease(release) >= minorRelease(current ?? '1.0'));
-  const items = (possible.length > 0 ? possible : kubernetesReleases.slice(0, 1)).map(label => ({
+  const items = listKubernetesTargets(current).map(label => ({
     label,
     ...(label === next && { description: l10n.t('follows the release of the nodes') }),
     ...(label === current && { description: l10n.t('the release of the nodes') }),
+    ...(isUnknownKubernetesRelease(label) && { detail: newestKubernetesText() }),
   }));
-  const sorted = [...items.filter(({ label }) => label === next), ...items.filter(({ label }) => label !== next)];
   const placeHolder = l10n.t('Choose the release that you want to upgrade to');
-  return (await showQuickPick(sorted, { title, placeHolder }))?.label;
+  return (await showQuickPick(items, { title, placeHolder }))?.label;
 }

@@ -109,7 +109,7 @@ describe('what a keyspace contains', () => {
   it('names the objects that the next release of Kubernetes cannot read', async () => {
     const { page, checkPage } = workbench();
     await chooseFromContextMenu(treeRow(page, 'production'), 'Check Kubernetes Upgrade…');
-    assert.equal((await pickLabels(page))[0], '1.38');
+    assert.equal((await pickLabels(page))[0], '1.37');
     await pick(page, '1.37');
     await panel().locator('.verdict-sentence', { hasText: 'Kubernetes 1.37 cannot read 2 objects' }).waitFor();
     await checkPage('kubernetes upgrade');

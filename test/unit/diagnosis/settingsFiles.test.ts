@@ -91,6 +91,27 @@ describe('the diagnosis of settings', () => {
     );
   });
 
+  it('gives no all-clear for a release that is newer than its tables, and names the newest one', async () => {
+    assert.match(
+      await reportOf({ 'etcd.conf.yml': faultless, ...version('3.9.0') }),
+      /could not be checked.*settings of etcd 3\.9\.0\.\s+The\s+newest\s+release.*3\.7\.5/s,
+    );
+    const answerFor = async (release: string) => {
+      const start = json('info', 'starting an etcd server', { 'etcd-version': release, name: 'alpha' });
+      const diagnosis = await diagnoseTexts({
+        'etcd.log': `${start}\n${json('info', 'ready to serve client requests')}\n`,
+      });
+      const { level, sentence, detail } = diagnoseCapability.report(diagnosis).verdict;
+      return { text: `${level}: ${sentence}. ${detail}`, isIncomplete: listGaps(diagnosis).length > 0 };
+    };
+    assert.match((await answerFor('3.7.5')).text, /: No fault found/);
+    const patch = await answerFor('3.6.99');
+    const minor = await answerFor('3.9.0');
+    assert.match(patch.text, /^information: .* does not know etcd 3\.6\.99 yet\. .* knows is 3\.6\.18\./);
+    assert.match(minor.text, /^warning: .* does not know etcd 3\.9\.0 yet\. .* knows is 3\.7\.5\./);
+    assert.deepEqual([patch.isIncomplete, minor.isIncomplete], [false, true]);
+  });
+
   it('judges by the release if it is known, and otherwise says for which releases a problem holds', async () => {
     const texts = { 'etcd.service': unit('ExecStart=/usr/bin/etcd --name=a --enable-v2 --tls-min-version=TLS1.3') };
     const verdict = await verdictOf(texts);

@@ -37,10 +37,15 @@ describe('the texts of the health checks', () => {
         .filter(({ id }) => id === 'versionSupported' || id === 'versionKnownBad')
         .map(({ status, found }) => `${status}: ${found}`);
     };
-    assert.deepEqual(foundFor('3.99.0'), Array(2).fill('unknown: etcdscope does not know etcd 3.99.0 yet'));
+    assert.deepEqual(
+      foundFor('3.99.0'),
+      Array(2).fill('unknown: etcdscope does not know etcd 3.99.0, only releases up to 3.7.5'),
+    );
+    assert.equal(foundFor('3.6.99')[0], 'unknown: etcdscope does not know etcd 3.6.99, only releases up to 3.6.18');
+    assert.match(foundFor('3.6.99')[1] ?? '', /^ok: .* is maintained$/);
     assert.deepEqual(foundFor('3.99.0-alpha.0'), [
       'warning: etcd 3.99.0-alpha.0 is a pre-release',
-      'unknown: etcdscope does not know etcd 3.99.0-alpha.0 yet',
+      'unknown: etcdscope does not know etcd 3.99.0-alpha.0, only releases up to 3.7.5',
     ]);
     assert.match(foundFor('3.5.36-k3s1').join(), /^ok: .*,ok: /);
   });

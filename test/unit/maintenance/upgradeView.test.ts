@@ -4,6 +4,7 @@ import type { UpgradeCheck } from '#capabilities/maintenance/kubernetesUpgrade/u
 import { unusedFinding } from '#capabilities/maintenance/kubernetesUpgrade/upgradeFindings';
 import { upgradeView } from '#capabilities/maintenance/kubernetesUpgrade/upgradeView';
 import { bytesFromText } from '#core/base/bytes';
+import { listKubernetesTargets } from '#core/inspection/kubernetesReleases';
 import { type CustomResourceVersions, storedVersions } from '#core/inspection/storedVersions';
 import { about } from '#report/buttons';
 import { textOfReport } from '#report/writers/reportText';
@@ -66,6 +67,26 @@ describe('the check before an upgrade of Kubernetes in words', () => {
       await verdictOf({ 'app/settings': ['v1', 'ConfigMap'] }),
       'information: There are no Kubernetes objects here',
     );
+  });
+
+  it('has no verdict if the target or the cluster is newer than the tables, and names the newest release', async () => {
+    const ingress = { '/registry/ingress/shop/a': ['extensions/v1beta1', 'Ingress'] } as const;
+    for (const changes of [{ release: '1.39' }, { release: '1.45' }, { release: '1.38', current: '1.39' }]) {
+      const { view, findings } = await viewOf({ ...ordinary, ...ingress }, changes);
+      assert.equal(view.verdict.level, 'warning');
+      assert.equal(view.verdict.sentence, `It is unknown whether Kubernetes ${changes.release} can read all objects`);
+      assert.match(view.verdict.detail, /^The newest release of Kubernetes that etcdscope knows is 1\.38\./);
+      assert.match(JSON.stringify(findings), /Kubernetes 1\.38 no longer serves their API version\. It still reads/);
+    }
+    assert.equal((await viewOf(ordinary, { release: '1.38', current: '1.38' })).view.verdict.level, 'good');
+  });
+
+  it('offers the next release first, even beyond the tables, and none before that of the nodes', () => {
+    assert.deepEqual(listKubernetesTargets('1.35'), ['1.36', '1.38', '1.37', '1.35']);
+    assert.deepEqual(listKubernetesTargets('1.38'), ['1.39', '1.38']);
+    assert.deepEqual(listKubernetesTargets('1.41'), ['1.42', '1.41']);
+    const all = listKubernetesTargets(undefined);
+    assert.deepEqual([all[0], all.at(-1)], ['1.38', '1.16']);
   });
 
   it('gives commands that fit the release of the cluster', async () => {

@@ -26,6 +26,7 @@ import {
 import { goodIfSeen } from '#report/verdict';
 import { levelRanks } from '#report/verdictLevels';
 import { concernVerdict } from '../../health/checks/concernVerdict';
+import { newestEtcdText } from '../../newestReleaseTexts';
 import { obstacleFinding } from './obstacleTexts';
 
 /** What a check before a change of etcd's release found. */
@@ -123,12 +124,16 @@ function decideVerdict(check: EtcdUpgradeCheck, findings: readonly ReportFinding
     ]);
     return { level: 'bad', sentence: worst.title, detail: detail.join(' ') };
   }
-  const unknown = check.report.obstacles.find(({ id }) => id === 'unknownRelease');
+  const unknown = check.report.obstacles.find(each => each.id === 'unknownRelease' || each.id === 'unknownPatch');
   if (isFinished(check.report) && warnings === 0) {
     return { level: 'information', sentence: l10n.t('All members already run etcd {to}', { to }), detail: '' };
   }
-  if (unknown && warnings === 0) {
-    return { level: 'information', sentence: obstacleFinding(unknown, check.report).title, detail: '' };
+  if (unknown) {
+    return {
+      level: 'warning',
+      sentence: l10n.t('It is unknown whether the cluster can change to etcd {to}', { to }),
+      detail: newestEtcdText(unknown.release),
+    };
   }
   if (warnings > 0) {
     return {

@@ -47,7 +47,15 @@ function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgra
         level: 'information',
         title: l10n.t('etcdscope does not know etcd {0} yet', obstacle.release),
         text: l10n.t(
-          'It cannot say which flags, steps or known issues apply. Update etcdscope, or follow the upgrade guide on etcd.io.',
+          'It cannot say which flags, steps or known issues apply. Update etcdscope, or follow the upgrade guide on etcd.io. So far, etcd has supported changing only one minor release at a time.',
+        ),
+      };
+    case 'unknownPatch':
+      return {
+        level: 'information',
+        title: l10n.t('etcdscope does not know etcd {0} yet', nameText(obstacle.release)),
+        text: l10n.t(
+          'Its known issues can affect the change, and the target can have a newer patch release too. Update etcdscope, or read the changelog of etcd.',
         ),
       };
     case 'membersUnknown':
@@ -139,7 +147,9 @@ function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgra
         text: l10n.t(
           'They can fail to start on a member that comes from earlier releases, because of old records in its write-ahead log. 3.7.4 fixes this. Check which release your tools install.',
         ),
-        inKubernetes: l10n.t('For example, kubeadm 1.37 installs 3.7.0 by default.'),
+        inKubernetes: l10n.t(
+          'For example, kubeadm 1.37.0 installs 3.7.0 by default, and kubeadm 1.38.0 installs 3.7.3.',
+        ),
       };
     case 'noSettings':
       return {

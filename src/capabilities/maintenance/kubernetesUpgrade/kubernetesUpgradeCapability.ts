@@ -30,7 +30,7 @@ export const kubernetesUpgradeCapability: Capability<
   effect: 'reads',
   input: inputOf({
     release: argument(
-      required(field.text(l10n.t('The minor release of Kubernetes to upgrade to, such as 1.37.'), minorRelease)),
+      required(field.text(l10n.t('The minor release of Kubernetes to upgrade to, such as 1.38.'), minorRelease)),
     ),
   }),
   run: async (source, { release }, context) => {

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { batchesOf, presentItems } from '#core/base/collections';
 import { savingToNewFile, usesPowerShell } from '#core/base/localShell';
 import { shellWord } from '#core/base/shellQuoting';
+import { isUnknownKubernetesRelease, newestKubernetesRelease } from '#core/inspection/kubernetesReleases';
 import type { CustomResourceVersions } from '#core/inspection/storedVersions';
 import { objectCommands } from '#core/kubernetes/kubectlCommands';
 import { isResourceName } from '#core/kubernetes/registryObjects';
@@ -56,9 +57,11 @@ export function unreadableFinding(group: VersionGroup, { stored, current }: Upgr
 }
 
 export function outdatedFinding(group: VersionGroup, { stored, current }: UpgradeCheck): Finding {
+  // Whether a release that the tables lack still reads them is unknown.
+  const release = isUnknownKubernetesRelease(stored.release) ? newestKubernetesRelease : stored.release;
   const text = l10n.t(
     'Kubernetes {release} no longer serves their API version. It still reads such objects, and stores them in a newer version when they are next written. You can rewrite them now, so that every later release can read them.',
-    { release: stored.release },
+    { release },
   );
   return {
     level: 'information',

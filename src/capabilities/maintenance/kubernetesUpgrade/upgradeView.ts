@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import { minorRelease } from '#core/inspection/kubernetesReleases';
-import { newestRelease } from '#core/inspection/removedVersions.generated';
+import { isUnknownKubernetesRelease } from '#core/inspection/kubernetesReleases';
 import type { StoredResource } from '#core/inspection/storedVersions';
 import { buildTable } from '#report/buildTable';
 import { about } from '#report/buttons';
@@ -24,6 +23,7 @@ import {
 } from '#report/reportView';
 import { dateTimeText } from '#report/timeText';
 import { goodIfSeen } from '#report/verdict';
+import { newestKubernetesText } from '../../newestReleaseTexts';
 import { groupsOf, type Parts, partsOf, together, type UpgradeCheck } from './upgradeConcerns';
 import {
   outdatedFinding,
@@ -114,20 +114,21 @@ function notice(check: UpgradeCheck): Pick<ReportView, 'notice'> {
 }
 
 /** Returns why an object that the user can read may not have been checked. */
-export function checkGaps({ stored, hasOtherRegistries }: UpgradeCheck): readonly string[] {
+export function checkGaps(check: UpgradeCheck): readonly string[] {
+  const { stored, hasOtherRegistries } = check;
   return presentItems([
     hasOtherRegistries && otherRegistriesText(),
     (stored.isIncomplete || stored.withoutValue > 0) && gapText('file'),
     !stored.isAtOneRevision && l10n.t('The revision was compacted during the check, so objects can be missing.'),
     stored.hasUncompared &&
       l10n.t('Some custom resources were not checked, because their definitions are too many or cannot be read.'),
-    isTooNew(stored.release) &&
-      l10n.t('This version of etcdscope knows what Kubernetes can read only up to {0}.', `1.${newestRelease}`),
+    isTooNew(check) && newestKubernetesText(),
   ]);
 }
 
-function isTooNew(release: string): boolean {
-  return minorRelease(release) > newestRelease;
+/** A cluster that is newer than the tables can have objects in API versions that they lack, whatever the target is. */
+function isTooNew({ stored, current }: UpgradeCheck): boolean {
+  return presentItems([stored.release, current]).some(isUnknownKubernetesRelease);
 }
 
 /** Returns the worst thing that is true. */
@@ -175,11 +176,14 @@ function decideVerdict(
       detail: l10n.t('The API server cannot read them, in this release or any other.'),
     };
   }
-  if (isTooNew(release)) {
+  if (isTooNew(check)) {
     return {
       level: 'warning',
       sentence: l10n.t('It is unknown whether Kubernetes {release} can read all objects', { release }),
-      detail: l10n.t('No object has an API version that is known to be unreadable. Update etcdscope, and check again.'),
+      detail: [
+        newestKubernetesText(),
+        l10n.t('No object has an API version that is known to be unreadable. Update etcdscope, and check again.'),
+      ].join(' '),
     };
   }
   if (unknown.length > 0) {

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { newestPatches } from '#core/diagnosis/internal/settings/etcdSettings.generated';
+import { newestEtcdReleases } from '#core/health/etcdReleases';
 import type { HealthFacts, MemberFacts } from '#core/health/healthFacts';
 import {
   checkOf,
@@ -132,8 +134,11 @@ describe('checks of the health report', () => {
         checkOf(versions(...texts), 'versionKnownBad')?.measured?.advisories;
       assert.ok(advisories('3.5.4')?.includes('singleMemberDurability'));
       assert.ok(!advisories('3.5.4', '3.5.4', '3.5.4')?.includes('singleMemberDurability'));
-      for (const newest of ['3.5.36', '3.6.17', '3.7.4']) {
+      for (const newest of ['3.5.37', '3.6.18', '3.7.5']) {
         assert.deepEqual(of(newest), ['ok', []]);
+      }
+      for (const later of ['3.5.38', '3.6.19-k3s1', '3.7.6', '3.8.0']) {
+        assert.deepEqual(of(later), ['unknown', []]);
       }
       for (const previous of ['3.5.35', '3.6.16', '3.7.3']) {
         assert.deepEqual(
@@ -166,10 +171,27 @@ describe('checks of the health report', () => {
       const nested = 'CVE-2026-33343';
       const puts = 'GHSA-x35m-3gp4-4fh5';
       const watches = 'GHSA-xg4h-6gfc-h4m8';
-      assert.deepEqual(onlyWithUsers('3.6.8'), [nested, bypass, puts, watches]);
-      assert.deepEqual(onlyWithUsers('3.6.10'), [puts, watches]);
-      assert.deepEqual(onlyWithUsers('3.6.11'), [watches]);
-      assert.deepEqual(onlyWithUsers('3.4.45'), [watches], 'never fixed in 3.4');
+      const range = 'emptyRangeEnd';
+      const gateway = 'gatewayIdentity';
+      const alarm = 'permissionsDuringAlarm';
+      assert.deepEqual(onlyWithUsers('3.6.8'), [nested, bypass, puts, watches, range, gateway]);
+      assert.deepEqual(onlyWithUsers('3.6.10'), [puts, watches, range, gateway]);
+      assert.deepEqual(onlyWithUsers('3.6.11'), [watches, range, gateway]);
+      assert.deepEqual(onlyWithUsers('3.4.45'), [watches, range, gateway, alarm], 'never fixed in 3.4');
+      assert.deepEqual(onlyWithUsers('3.5.35'), [range, gateway, alarm]);
+      for (const previous of ['3.5.36', '3.6.17', '3.7.4']) {
+        assert.deepEqual(of(previous, isOn), ['warning', [range, gateway]]);
+      }
+      for (const newest of ['3.5.37', '3.6.18', '3.7.5']) {
+        assert.deepEqual(of(newest, isOn), ['ok', [gateway]], 'there is no release to upgrade to');
+      }
+    });
+
+    it('are known up to the same releases as their settings', () => {
+      for (const [, minor, patch] of newestEtcdReleases) {
+        assert.equal(patch, newestPatches.get(minor), `3.${minor}`);
+      }
+      assert.equal(newestEtcdReleases[0][1], Math.max(...newestPatches.keys()));
     });
   });
 

@@ -30,26 +30,46 @@ describe('the check before an upgrade of etcd', () => {
     );
   });
 
-  it('refuses to skip a release, and one that it does not know', () => {
-    const refused = ['3.4', '3.5', '3.6', '3.7', '3.9'].filter(to =>
+  it('refuses to skip a release', () => {
+    const refused = ['3.4', '3.5', '3.6', '3.7'].filter(to =>
       obstaclesOf(running('3.5.36'), { to }).includes('noTarget'),
     );
-    assert.deepEqual(refused, ['3.4', '3.7', '3.9']);
+    assert.deepEqual(refused, ['3.4', '3.7']);
   });
 
   it('has no verdict on a release that it does not know, and no steps for what it refuses or what is done', () => {
     const answerOf = (members: readonly MemberFacts[], to: string) => {
       const { verdict, sections } = etcdUpgradeView({ ...viewed, report: check(members, { to }) });
       assert.ok(sections.every(({ steps }) => !steps));
-      return `${verdict.level}: ${verdict.sentence}`;
+      return `${verdict.level}: ${verdict.sentence}. ${verdict.detail}`;
     };
+    const unknown = (to: string) =>
+      `warning: It is unknown whether the cluster can change to etcd ${to}. The newest release of etcd that etcdscope knows is 3.7.5.`;
     const halfway = [...running('3.7.5').slice(0, 2), ...running('3.8.0').slice(2)];
     for (const members of [running('3.7.5'), halfway]) {
-      assert.equal(answerOf(members, '3.8'), 'information: etcdscope does not know etcd 3.8 yet');
+      assert.equal(answerOf(members, '3.8'), unknown('3.8'));
     }
-    assert.match(answerOf(running('3.7.5'), '3.9'), /^bad: There is no known direct way/);
-    assert.match(answerOf(running('3.8.0'), '3.6'), /^bad: There is no known direct way/);
-    assert.equal(answerOf(running('3.7.5'), '3.7'), 'information: All members already run etcd 3.7');
+    assert.equal(answerOf(running('3.7.5'), '3.9'), unknown('3.9'));
+    assert.equal(answerOf(running('3.8.0'), '3.7'), unknown('3.7'));
+    assert.equal(answerOf(running('3.8.0'), '3.6'), unknown('3.6'));
+    assert.match(answerOf(running('3.5.37'), '3.7'), /^bad: There is no known direct way/);
+    assert.equal(answerOf(running('3.7.5'), '3.7'), 'information: All members already run etcd 3.7. ');
+  });
+
+  it('does not claim to have checked flags for a release that it does not know', () => {
+    const configurations = [{ source: 'etcd.yaml', text: 'etcd --name=a --data-dir=/var/lib/etcd' }];
+    assert.deepEqual(check(running('3.6.18'), { to: '3.7', configurations }).checkedFlags, ['etcd.yaml']);
+    assert.deepEqual(check(running('3.7.5'), { to: '3.8', configurations }).checkedFlags, []);
+  });
+
+  it('has steps, but no verdict, for members with a patch release that it does not know', () => {
+    const { verdict, sections } = etcdUpgradeView({ ...viewed, report: check(running('3.6.99'), { to: '3.7' }) });
+    assert.deepEqual(verdict, {
+      level: 'warning',
+      sentence: 'It is unknown whether the cluster can change to etcd 3.7',
+      detail: 'The newest release of etcd 3.6 that etcdscope knows is 3.6.18.',
+    });
+    assert.ok(sections.some(({ steps }) => steps));
   });
 
   it('offers only to complete a change that is under way', () => {
@@ -93,7 +113,7 @@ describe('the check before an upgrade of etcd', () => {
 
   it('finds nothing in a healthy cluster with the latest fixes, and replaces the leader last', () => {
     const { obstacles, order, recommended } = check(running('3.5.36'), { to: '3.6' });
-    assert.deepEqual([obstacles, recommended], [[], '3.6.17']);
+    assert.deepEqual([obstacles, recommended], [[], '3.6.18']);
     assert.deepEqual(
       order.map(({ name }) => name),
       ['member2', 'member3', 'member1'],

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import { isPrerelease } from '#core/health/etcdReleases';
+import { findNewestKnownEtcdRelease, isPrerelease, parseEtcdRelease } from '#core/health/etcdReleases';
 import { withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { describeCorruptAlarm, describeOutvoted } from '#report/memberStateText';
 import { nameText, numberText } from '#report/messageText';
@@ -191,7 +191,8 @@ function listVersions(versions: readonly string[]): string {
 }
 
 function describeUnlisted(versions: readonly string[]): string {
-  return l10n.t('etcdscope does not know etcd {0} yet', listVersions(versions));
+  const newest = findNewestKnownEtcdRelease(parseEtcdRelease(versions[0] ?? '')).join('.');
+  return l10n.t('etcdscope does not know etcd {0}, only releases up to {1}', listVersions(versions), newest);
 }
 
 function adviseOnDifferentData(cluster: Cluster): Advice {
@@ -272,6 +273,15 @@ export function advisoryTexts(): Readonly<Record<string, string>> {
     ),
     'CVE-2026-73500': l10n.t(
       'Connections that never complete their TLS handshake are kept forever and can exhaust the member (CVE-2026-73500).',
+    ),
+    permissionsDuringAlarm: l10n.t(
+      'After a NOSPACE or CORRUPT alarm is raised, users can make changes without the required permissions, such as disabling authentication (before 3.5.36).',
+    ),
+    emptyRangeEnd: l10n.t(
+      'A user with permission for one key can reach all keys after it, with a request whose range end is empty (before 3.5.37, 3.6.18 and 3.7.5).',
+    ),
+    gatewayIdentity: l10n.t(
+      "An HTTP request without an Accept header can act as the user whom the member's own certificate names. A fix is announced for 3.5.38, 3.6.19 and 3.7.6.",
     ),
   };
 }

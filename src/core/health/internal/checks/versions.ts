@@ -5,6 +5,7 @@ import type { CheckResult, CheckStatus, Evaluation, MemberFinding } from '../../
 import {
   compareEtcdReleases,
   type EtcdRelease,
+  isNewerThanKnownEtcd,
   isPrerelease,
   isUnknownEtcdRelease,
   oldestMaintained,
@@ -42,7 +43,7 @@ export const versionsEqual = defineCheck({
 });
 
 interface UnlistedVersions {
-  /** Pre-releases, and minor releases that are newer than the list of advisories; absent if there are none. */
+  /** Pre-releases, and releases that are too new for the check; absent if there are none. */
   readonly unlisted?: readonly string[];
 }
 
@@ -61,7 +62,7 @@ export const versionSupported = defineCheck({
   isLasting: true,
   evaluate: ({ members }): Evaluation<VersionSupportedMeasures> => {
     const findings = findingsOf(members, (release, version) => ({ status: supportOf(release, version) }));
-    return versionCheck(findings, { versions: versionsOf(findings) });
+    return versionCheck(findings, { versions: versionsOf(findings) }, hasUnknownSupport);
   },
 });
 
@@ -75,10 +76,15 @@ function supportOf(release: EtcdRelease, version: string): CheckStatus {
   return isUnknownEtcdRelease(release) ? 'unknown' : 'ok';
 }
 
-/** A pre-release can lack fixes that older minor releases already have. */
-function isUnlisted(version: string): boolean {
+/** A new patch release is maintained as long as its minor release is. */
+function hasUnknownSupport(version: string): boolean {
   const release = parseEtcdRelease(version);
   return release !== undefined && (isPrerelease(version) || isUnknownEtcdRelease(release));
+}
+
+/** A pre-release can lack fixes that older minor releases already have. */
+function hasUnknownDefects(version: string): boolean {
+  return isPrerelease(version) || isNewerThanKnownEtcd(version);
 }
 
 interface VersionKnownBadMeasures extends UnlistedVersions {
@@ -117,17 +123,18 @@ export const versionKnownBad = defineCheck({
       }
       const statuses = known.map(({ severity }) => (severity === 'note' ? 'ok' : severity));
       return {
-        status: worstStatus([...statuses, isUnlisted(version) ? 'unknown' : 'ok']),
+        status: worstStatus([...statuses, hasUnknownDefects(version) ? 'unknown' : 'ok']),
         details: known.map(({ id }) => id),
       };
     });
     const age = Math.max(0, Math.floor((facts.takenAt - Date.parse(advisoriesCheckedOn)) / day));
-    return versionCheck(findings, {
+    const measured = {
       advisories: idsOf([...found]),
       notes: idsOf([...found].filter(({ severity }) => severity === 'note')),
       checkedOn: advisoriesCheckedOn,
       age,
-    });
+    };
+    return versionCheck(findings, measured, hasUnknownDefects);
   },
 });
 
@@ -173,6 +180,7 @@ function versionsOf(findings: readonly MemberFinding[]): readonly string[] {
 function versionCheck<Measures>(
   findings: readonly MemberFinding[],
   measured: Measures,
+  isUnlisted: (version: string) => boolean,
 ): CheckResult<Measures & UnlistedVersions> {
   const versions = versionsOf(findings);
   const unlisted = versions.filter(isUnlisted);
