@@ -41,6 +41,10 @@ export class ObjectRemarks {
       return [];
     }
     const described = describeRegistryKey(key, etcdPrefixes);
+    // An API server writes these Endpoints itself, without validation, and with a port in the field `ip`.
+    if (described?.resource === 'peerserverleases') {
+      return [];
+    }
     const registry = registryOfKey(key, etcdPrefixes);
     if (decoded.kind === 'CustomResourceDefinition') {
       this.definitions.set(`${registry} ${described?.name}`, Promise.resolve(object));
