@@ -20,7 +20,7 @@ const optionRequests = [
   'nodes --field-selector metadata.name==ready -o=wide',
   'jobs -n default --field-selector status.successful=0',
   'jobs -n default --field-selector status.successful!=0',
-  'rc -n default --field-selector status.replicas=0',
+  'rc -n default --field-selector status.replicas=2',
   'events -n default --field-selector source=kubelet',
   'events -n default --field-selector source!= -o custom-columns=:.metadata.name',
   'po -n default --sort-by=.status.phase --no-headers -o custom-columns=:.status.phase',
