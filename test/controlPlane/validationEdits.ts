@@ -55,7 +55,7 @@ const labels = { app: 'web' };
 const items = [{ key: 'a', path: 'a' }];
 const podName = [{ path: 'name', fieldRef: { fieldPath: 'metadata.name' } }];
 const podCertificate = { signerName: 'example.com/pods', keyType: 'ED25519', credentialBundlePath: 'bundle' };
-const template = {
+const template: JsonObject = {
   metadata: { labels },
   spec: {
     containers: [
