@@ -30,6 +30,15 @@ export interface YamlOptions extends DocumentOptions, ParseOptions, SchemaOption
   readonly onNewLine?: (offset: number) => void;
   /** Called with the offsets at which each comment begins and ends. */
   readonly onComment?: (start: number, end: number) => void;
+  /** Called with the offset of each tab that begins a line outside of brackets and quotes, which go-yaml refuses. */
+  readonly onLeadingTab?: (offset: number) => void;
+  /**
+   * Also accepts what the parser of etcd and Kubernetes accepts beyond YAML 1.2: lines inside brackets and quotes with
+   * any indentation, a comment directly after them, and a carriage return alone as a line ending.
+   */
+  readonly isForGoYaml?: boolean;
+  /** Omits the documents without content that Helm and others leave around a `---`, unless there is no other. */
+  readonly omitsEmptyDocuments?: boolean;
 }
 
 /**
@@ -40,7 +49,7 @@ export interface YamlOptions extends DocumentOptions, ParseOptions, SchemaOption
  */
 export function readYamlDocuments(
   text: string,
-  { maxNesting, maxTokens, onNewLine, onComment, ...options }: YamlOptions,
+  { maxNesting, maxTokens, onNewLine, onComment, onLeadingTab, isForGoYaml, omitsEmptyDocuments, ...options }: YamlOptions,
 ): Document.Parsed[] {
   const composer = new Composer({ ...options, uniqueKeys: false });
   // A malicious text can have an error every two characters. Creating their stack traces, which are not used, would
@@ -48,12 +57,23 @@ export function readYamlDocuments(
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {
-    return [
-      ...composer.compose(yamlTokens(text, { maxNesting, maxTokens, onNewLine, onComment }), true, text.length),
-    ] as Document.Parsed[];
+    const source = isForGoYaml ? text.replace(/\r(?!\n)/g, '\n') : text;
+    const tokens = yamlTokens(source, { maxNesting, maxTokens, onNewLine, onComment, onLeadingTab, isForGoYaml });
+    const documents = [...composer.compose(tokens, true, text.length)] as Document.Parsed[];
+    if (isForGoYaml) {
+      for (const document of documents) {
+        document.errors = document.errors.filter(({ message }) => !message.startsWith('Comments must be separated'));
+      }
+    }
+    const filled = omitsEmptyDocuments ? documents.filter(document => !isEmpty(document)) : documents;
+    return filled.length > 0 ? filled : documents.slice(0, 1);
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }
+}
+
+function isEmpty({ contents, errors }: Document.Parsed): boolean {
+  return errors.length === 0 && (contents === null || contents.range[0] === contents.range[1]);
 }
 
 /**
@@ -63,24 +83,33 @@ export function readYamlDocuments(
  */
 function yamlTokens(
   text: string,
-  { maxNesting, maxTokens = Infinity, onNewLine, onComment }: YamlOptions,
+  { maxNesting, maxTokens = Infinity, onNewLine, onComment, onLeadingTab, isForGoYaml }: YamlOptions,
 ): readonly CST.Token[] {
   const parser = new Parser(onNewLine);
   onNewLine?.(0);
   const tokens: CST.Token[] = [];
   let read = 0;
   let isInScalar = false;
-  for (const lexeme of new Lexer().lex(text)) {
+  const lexer = new Lexer();
+  // The package has no options for these. The tests of the EncryptionConfiguration fail if it renames the fields.
+  const state = lexer as unknown as { readonly flowLevel: number; indentNext: number };
+  for (const lexeme of lexer.lex(text)) {
     if (++read > maxTokens) {
       throw new RangeError('too many tokens');
     }
     if (!isInScalar && lexeme.startsWith('#')) {
       onComment?.(parser.offset, parser.offset + lexeme.length);
     }
+    if (state.flowLevel === 0 && lexeme.startsWith('\t') && text[parser.offset - 1] === '\n') {
+      onLeadingTab?.(parser.offset);
+    }
     // The lexer announces each scalar without quotes, and a block of text can begin with "#".
     isInScalar = lexeme === CST.SCALAR;
     for (const token of parser.next(lexeme)) {
       tokens.push(token);
+    }
+    if (isForGoYaml && (state.flowLevel > 0 || text[parser.offset] === '"' || text[parser.offset] === "'")) {
+      state.indentNext = 0;
     }
     // The stack also contains the document around the collections, and a scalar inside them.
     if (parser.stack.length > maxNesting + 2) {

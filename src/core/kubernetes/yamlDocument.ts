@@ -1,5 +1,5 @@
-import type { Document, ParseOptions, SchemaOptions } from 'yaml';
-import { readYamlDocuments, YamlNestingError } from '../base/yamlDocuments';
+import type { Document } from 'yaml';
+import { readYamlDocuments, YamlNestingError, type YamlOptions } from '../base/yamlDocuments';
 import { maxNesting, ProblemError } from './decodingProblem';
 
 interface YamlDocument {
@@ -13,7 +13,7 @@ interface YamlDocument {
  *
  * @throws {ProblemError} `tooDeep`, with the offset of the character.
  */
-export function readYamlDocument(text: string, options: ParseOptions & SchemaOptions): YamlDocument | undefined {
+export function readYamlDocument(text: string, options: Omit<YamlOptions, 'maxNesting'>): YamlDocument | undefined {
   try {
     const [document, second] = readYamlDocuments(text, { ...options, maxNesting });
     return document && { document, ...(second && { secondAt: second.range[0] }) };

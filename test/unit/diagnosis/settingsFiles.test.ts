@@ -128,6 +128,17 @@ describe('the diagnosis of settings', () => {
     assert.match((await verdictOf({ ...texts, ...version('3.6.99') })).sentence, /^Probably: /);
   });
 
+  it('reads the forms of YAML that only the parser of etcd accepts', async () => {
+    const forms = [
+      withTwoMistakes.replace('/var/lib/etcd', '"/var/lib/etcd"# moved'),
+      `${withTwoMistakes}log-outputs: [\nstderr\n]\n`,
+      `${withTwoMistakes}initial-cluster-token: "a\\\nb"\n`,
+    ];
+    for (const text of forms) {
+      assert.deepEqual(await findingsOf({ 'etcd.conf.yml': text }), ['nameNotListed 4', 'unknownKey 5']);
+    }
+  });
+
   it('names the line at which a manifest or a configuration file is not valid YAML', async () => {
     const pod =
       'apiVersion: v1\nkind: Pod\nspec:\n  containers:\n  - command:\n    - etcd\n    - --name=a\n   - --data-dir=/d\n';

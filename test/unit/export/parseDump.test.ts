@@ -145,3 +145,9 @@ describe('the ID of a lease', () => {
     ]);
   });
 });
+
+describe('a flat map in YAML', () => {
+  it('can end with an empty document', async () => {
+    assert.equal(await read('/a: 1\n---\n'), 'map /a=1');
+  });
+});

@@ -1,7 +1,7 @@
+import { exact } from '../../base/plainScalar';
 import type { Problem } from '../decodingProblem';
 import { isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { readYamlDocument } from '../yamlDocument';
-import { exact } from './encode/plainScalar';
 
 /** The API server writes both of these at the beginning of a line. Other texts hardly ever contain them. */
 const apiVersionLine = /^apiVersion: *["']?([\w./-]+)["']?\r?$/m;

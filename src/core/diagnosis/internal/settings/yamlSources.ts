@@ -55,7 +55,7 @@ export function readYamlSource(file: string, text: string): PodSource | Configur
 function parse(text: string, lines: LineCounter): ReturnType<typeof readYamlDocuments> {
   try {
     // `resolveScalar` decides the types, because Go's parser differs from all schemas of this one.
-    return readYamlDocuments(text, { schema: 'failsafe', maxNesting, onNewLine: lines.addNewLine });
+    return readYamlDocuments(text, { schema: 'failsafe', isForGoYaml: true, maxNesting, onNewLine: lines.addNewLine });
   } catch (error) {
     if (error instanceof YamlNestingError) {
       return [];

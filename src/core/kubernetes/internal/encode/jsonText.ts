@@ -1,10 +1,10 @@
 import { type Node, parseTree } from 'jsonc-parser';
+import { exact } from '../../../base/plainScalar';
 import { problemOf } from '../../decodingProblem';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../../json';
 import { type TextEntry, type TextNode, valueOfTextNode } from '../../textNode';
 import { parseJson } from '../parseJson';
 import { matchElements } from './matchElements';
-import { exact } from './plainScalar';
 import type { ProblemList } from './problemList';
 
 /**

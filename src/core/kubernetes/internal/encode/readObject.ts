@@ -4,6 +4,7 @@
  */
 
 import { getOrCreate } from '../../../base/collections';
+import { exact } from '../../../base/plainScalar';
 import type { EditProblemCode, ExpectedType } from '../../editError';
 import { childOf, type JsonObject, type JsonValue, setProperty } from '../../json';
 import { nearestName } from '../../nearestName';
@@ -11,7 +12,6 @@ import { canonicalQuantity } from '../../quantity';
 import type { FieldType, MessageType } from '../../schema';
 import { isNull, type MapNode, type TextNode, valueOfTextNode } from '../../textNode';
 import { emptyList, isZero, onlyField, printAbsent, zeroOf } from '../protobuf/goTime';
-import { exact } from './plainScalar';
 import type { ProblemList } from './problemList';
 import { canonicalDuration, canonicalMicroTime, canonicalTime } from './readTime';
 

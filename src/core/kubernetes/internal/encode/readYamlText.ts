@@ -1,11 +1,11 @@
 import { isAlias, isCollection, isMap, isScalar, isSeq, type Node, Scalar } from 'yaml';
 import { getOrCreate } from '../../../base/collections';
+import { readPlainScalar } from '../../../base/plainScalar';
 import { maxNesting, problemOf } from '../../decodingProblem';
 import { isEditError } from '../../editError';
 import type { ScalarNode, TextEntry, TextNode, TextRange } from '../../textNode';
 import { readYamlDocument } from '../../yamlDocument';
 import { readJsonText } from './jsonText';
-import { readPlainScalar } from './plainScalar';
 import { ProblemList } from './problemList';
 
 /** Maximum number of nodes that all aliases of a text can expand to. Aliases of aliases multiply. */
@@ -25,7 +25,7 @@ function readYamlText(text: string, problems: ProblemList, keepsNames: boolean):
 function parse(text: string, problems: ProblemList): Node | null {
   try {
     // Read every scalar as text. `readPlainScalar` interprets it.
-    const { document, secondAt } = readYamlDocument(text, { schema: 'failsafe' }) ?? {};
+    const { document, secondAt } = readYamlDocument(text, { schema: 'failsafe', omitsEmptyDocuments: true }) ?? {};
     for (const { pos } of document?.errors ?? []) {
       problems.add('syntax', { start: pos[0], end: pos[1] });
     }

@@ -1,7 +1,7 @@
 /** The fields of a configuration file with their positions, in the same shape for all formats. */
 
+import { exact } from '../../../base/plainScalar';
 import { type JsonValue, setProperty } from '../../json';
-import { exact } from '../encode/plainScalar';
 
 /** From `start` up to `end`, as indexes into a text. */
 export interface TextSpan {

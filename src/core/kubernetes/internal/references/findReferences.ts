@@ -1,4 +1,5 @@
 import { isMap, isScalar, isSeq, type Node, Scalar } from 'yaml';
+import { readPlainScalar } from '../../../base/plainScalar';
 import { ProblemError } from '../../decodingProblem';
 import { type FieldPath, type JsonValue, setProperty } from '../../json';
 import { isReferenceRequired, referencesOf } from '../../references';
@@ -11,7 +12,6 @@ import {
 } from '../../referencesInText';
 import type { EtcdPrefixes } from '../../registryPath';
 import { readYamlDocument } from '../../yamlDocument';
-import { readPlainScalar } from '../encode/plainScalar';
 
 /** Returns undefined if the text is not an object, or is too long. */
 export function findReferences(

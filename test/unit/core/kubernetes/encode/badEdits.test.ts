@@ -348,3 +348,11 @@ function problemsOf(encode: () => unknown): readonly EditProblem[] {
   }
   return assert.fail('encoded without a problem');
 }
+
+describe('kubernetes encode: a manifest between empty documents', () => {
+  it('is the same object', () => {
+    for (const text of [`${good}---\n`, `---\n# Source: a.yaml\n---\n${good}---\n# Source: b.yaml\n`]) {
+      assert.deepEqual(encodeNew(key, text, 'yaml', registryPrefixes), encodeNew(key, good, 'yaml', registryPrefixes));
+    }
+  });
+});

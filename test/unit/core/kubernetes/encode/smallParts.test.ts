@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { readPlainScalar } from '#core/base/plainScalar';
 import { matchElements } from '#core/kubernetes/internal/encode/matchElements';
-import { readPlainScalar } from '#core/kubernetes/internal/encode/plainScalar';
 import { canonicalDuration, canonicalMicroTime, canonicalTime } from '#core/kubernetes/internal/encode/readTime';
 import { nearestName } from '#core/kubernetes/nearestName';
 import { parseDuration } from '#core/kubernetes/parseDuration';

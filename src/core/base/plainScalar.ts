@@ -40,7 +40,8 @@ export function readPlainScalar(source: string): null | boolean | number | bigin
     const size = BigInt(number.replace(/^0[oO]?(?=[0-7])/, '0o'));
     return exact(sign === '-' ? -size : size);
   }
-  return floating.test(digits) ? Number(digits) : (beyond.get(source) ?? source);
+  // A number that is too large for a float is a string, such as the commit 1234e56789.
+  return floating.test(digits) && Number.isFinite(Number(digits)) ? Number(digits) : (beyond.get(source) ?? source);
 }
 
 /** Returns a number if it is exact, otherwise the bigint. */
