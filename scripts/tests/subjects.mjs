@@ -31,6 +31,7 @@ const subjects = {
   encryption: {
     quick: 'auditEncryption',
     also: [
+      'configurationForms',
       'core/encryption',
       'core/etcd/kmsPlugin',
       'core/kubernetes/atRest',

@@ -217,7 +217,7 @@ async function run(
   const checked = checkedInput(capability, choice, given);
   const opened = await host.open(configuration);
   const whole = capability.effect === 'changes' ? await requireChangeable(opened, entries, signal) : opened;
-  const isKeyless = await usesTokenOrArchive(whole);
+  const isKeyless = await usesFileWithOtherKeys(whole);
   const source = isKeyless ? withoutKeys(whole) : whole;
   const answer = await runCapability(capability, source, checked, createHost(host, allowed, isKeyless, signal));
   const input = answer.input as typeof checked;
@@ -275,9 +275,9 @@ function createHost(
     warn: () => undefined,
     openSource: async name => {
       const opened = await host.open(allowed(name));
-      if (!isKeyless && (await usesTokenOrArchive(opened))) {
+      if (!isKeyless && (await usesFileWithOtherKeys(opened))) {
         throw new ToolError(
-          'Agents cannot use the token or the archive that opens the Secrets of the other connection.',
+          'Agents cannot use the file that opens the Secrets of the other connection, because it also gives access to other keys.',
         );
       }
       return opened;
@@ -367,8 +367,13 @@ function pagesOf(text: string, limit: number): readonly string[] {
   return pages.length > 0 ? pages : [''];
 }
 
-/** These open the keys of all CAs, so agents see the values of such a connection encrypted. */
-async function usesTokenOrArchive({ configuration: { encryptionConfigurationFile: file } }: Source): Promise<boolean> {
+/**
+ * A token, an archive and a document such as those of Talos also open the keys of CAs, so agents see the values of such
+ * a connection encrypted.
+ */
+async function usesFileWithOtherKeys({
+  configuration: { encryptionConfigurationFile: file },
+}: Source): Promise<boolean> {
   // Decrypting reports why a file cannot be read.
   const keyFile = file === undefined ? undefined : await readKeyFile(file).catch(() => undefined);
   return keyFile !== undefined && keyFile.kind !== 'configuration';

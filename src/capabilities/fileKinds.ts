@@ -103,7 +103,7 @@ function recognizeCopy(body: string): FileKind | undefined {
   if (!isYamlObject && !isJsonObject) {
     return undefined;
   }
-  if (/(?:^kind: |"kind":\s*")(?:EncryptionConfiguration|Config)\b/m.test(body)) {
+  if (/(?:^kind: |"kind":\s*")(?:EncryptionConfig(?:uration)?|Config)\b/m.test(body)) {
     return 'credentials';
   }
   const isEmptyList = /^(?:items:| {2}"items":) \[\s*\]/m.test(body);

@@ -4,7 +4,13 @@ import { EtcdscopeError } from '../base/errors';
 export type ConfigurationProblemCode =
   /** Neither valid YAML nor valid JSON. */
   | 'syntax'
-  | 'severalDocuments'
+  /** Begins with `{`, and is valid YAML but not valid JSON. */
+  | 'notJson'
+  /** A control character, or bytes that are not UTF-8. */
+  | 'badCharacter'
+  | 'leadingTab'
+  /** A `%YAML` directive with a version other than 1.1. */
+  | 'yamlVersion'
   /** More characters or values than the limit. */
   | 'tooLarge'
   /** `expected` contains the required type. */
@@ -19,6 +25,7 @@ export type ConfigurationProblemCode =
   | 'noProvider'
   | 'severalProviders'
   | 'badBase64'
+  | 'redactedSecret'
   /** `bytes` is the length of the key, `expected` the valid lengths. */
   | 'badKeyLength'
   | 'badKmsVersion'

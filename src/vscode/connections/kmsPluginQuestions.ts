@@ -9,7 +9,7 @@ export type KmsPlugins = Readonly<Record<string, string>>;
 
 /** Returns the path of a socket, without the scheme that an EncryptionConfiguration has before it. */
 export function socketPath(endpoint: string): string {
-  return endpoint.replace(/^unix:\/\//, '');
+  return endpoint.replace(/^unix:(?:\/\/)?/i, '');
 }
 
 /**

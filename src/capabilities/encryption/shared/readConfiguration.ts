@@ -4,6 +4,7 @@ import { readRegularFile, statRegularFile, withFilePurpose } from '#core/base/re
 import { readTextFile, toUtf8 } from '#core/base/textFile';
 import { parseBootstrapToken, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
 import type { EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
+import { extractEncryptionConfiguration } from '#core/encryption/extractEncryptionConfiguration';
 import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { readSmallFiles } from '#core/snapshot/archiveEntries';
@@ -17,9 +18,12 @@ const maxArchiveBytes = 32 * maxBytes;
 /** Source: openshift/cluster-etcd-operator, bindata/etcd/cluster-backup.sh. */
 const openShiftEntry = /kube-apiserver-pod-\d+\/secrets\/encryption-config\/encryption-config$/;
 
-/** An EncryptionConfiguration, the archive `static_kuberesources` of OpenShift, or the token of k3s or RKE2. */
+/**
+ * An EncryptionConfiguration, a document that contains one or the keys of Talos, the archive `static_kuberesources` of
+ * OpenShift, or the token of k3s or RKE2.
+ */
 export type KeyFile =
-  | { readonly kind: 'configuration' | 'archive'; readonly configuration: EncryptionConfiguration }
+  | { readonly kind: 'configuration' | 'nested' | 'archive'; readonly configuration: EncryptionConfiguration }
   | { readonly kind: 'token'; readonly password: string };
 
 /**
@@ -36,9 +40,11 @@ export async function readKeyFile(path: string): Promise<KeyFile> {
   }
   const text = (await withFilePurpose('encryptionConfiguration', readTextFile(path, maxBytes))).toString();
   const password = parseBootstrapToken(text);
-  return password === undefined
-    ? { kind: 'configuration', configuration: parseEncryptionConfiguration(text) }
-    : { kind: 'token', password };
+  if (password !== undefined) {
+    return { kind: 'token', password };
+  }
+  const { configuration, isNested } = extractEncryptionConfiguration(text);
+  return { kind: isNested ? 'nested' : 'configuration', configuration };
 }
 
 async function findInArchive(archive: Buffer, path: string): Promise<string> {

@@ -73,6 +73,7 @@ export interface FactTypes {
   operations: number;
   otherPath: string;
   otherSource: number;
+  otherLine: number;
   outcome: string;
   page: number;
   pages: number;
@@ -201,6 +202,7 @@ export interface FactsByCode {
   'operation.stopped': 'member';
   'operation.badInput': 'current' | 'member' | 'members';
   'encryption.badConfiguration': 'bytes' | 'column' | 'expected' | 'line' | 'problems';
+  'encryption.noConfiguration': 'line' | 'otherLine';
   'encryption.badKeyName': 'keyName';
   'encryption.malformed': 'keyName' | 'offset' | 'provider' | 'socket' | 'version';
   'encryption.unknownProvider': 'keyName' | 'provider' | 'version';

@@ -81,6 +81,23 @@ export function encryptionTexts(): ErrorTexts<'encryption'> {
             );
           case 'notEnabled':
             return l10n.t('The token is right, but k3s or RKE2 has stored no EncryptionConfiguration.');
+          case 'notInDocument':
+            return l10n.t(
+              'The file has no EncryptionConfiguration and no encryption keys of Talos. Choose the file that --encryption-provider-config of the API server names.',
+            );
+          case 'talosWithoutKeys':
+            return l10n.t(
+              'This machine configuration of Talos has no encryption keys. Choose that of a control plane node, such as controlplane.yaml, or secrets.yaml.',
+            );
+          case 'sops':
+            return l10n.t(
+              'The file is encrypted with SOPS. Decrypt it into a file that only you can read, and choose that file.',
+            );
+          case 'several':
+            return l10n.t(
+              'The file has different EncryptionConfigurations or keys, at lines {line} and {otherLine}. Save those that the API servers use in a separate file.',
+              { line: fact('line') ?? '', otherLine: fact('otherLine') ?? '' },
+            );
           case 'notInArchive':
             return l10n.t(
               'The archive has no EncryptionConfiguration of OpenShift. Choose the file static_kuberesources of the same backup.',
@@ -221,9 +238,14 @@ function configurationProblemText(fact: ErrorSubject['fact']): string | undefine
   const expected = fact('expected') ?? '';
   const texts: Readonly<Record<ConfigurationProblemCode, string>> = {
     syntax: l10n.t('This is not valid YAML or JSON.'),
-    severalDocuments: l10n.t('A second document begins here. The API server would only read the first one.'),
+    notJson: l10n.t(
+      'An API server reads a file that begins with a brace as JSON, and this is not valid JSON. Check for comments, missing double quotes, and a comma after the last item.',
+    ),
+    badCharacter: l10n.t('This is a control character, or the file is not in UTF-8. An API server refuses both.'),
+    leadingTab: l10n.t('The line begins with a tab. Replace it with spaces.'),
+    yamlVersion: l10n.t('An API server reads only YAML 1.1. Remove this line.'),
     tooLarge: l10n.t(
-      'The file is too large to be an EncryptionConfiguration: it has more than 32,768 characters, or too many entries. Remove the keys that are not in use.',
+      'The file has too many values. Save only its EncryptionConfiguration in a separate file, without the keys that are not in use.',
     ),
     wrongType: l10n.t('The type must be {expected}.', { expected }),
     wrongKind: l10n.t('The kind must be {expected}.', { expected }),
@@ -235,6 +257,7 @@ function configurationProblemText(fact: ErrorSubject['fact']): string | undefine
     noProvider: l10n.t('No provider is set. For no encryption, use identity: {}.'),
     severalProviders: l10n.t('Several providers share one list item. Use a separate item for each.'),
     badBase64: l10n.t('The secret is not valid base64.'),
+    redactedSecret: l10n.t('The secret was removed from this copy. Choose the original file.'),
     badKeyLength: l10n.t('The key has {bytes} bytes, but must have {expected}.', {
       bytes: fact('bytes') ?? '',
       expected,

@@ -75,10 +75,9 @@ resources:
   providers:
   - secretbox:
       keys:
-      - &key
-        name: box
-        secret: ${secret32}
-      - <<: *key
+      - name: box
+        secret: &secret ${secret32}
+      - <<: {secret: *secret}
         name: box2
   - kms: {apiVersion: v2, name: vault, endpoint: unix:///vault.sock}
   - identity: {}
@@ -108,6 +107,31 @@ resources:
       ],
     );
     assert.equal(Buffer.from(provider.keys[1]?.secret() ?? []).toString('base64'), secret32);
+  });
+
+  it('reads the same in the other forms that an API server loads', () => {
+    const text = file(entry('secrets', box));
+    const forms = [
+      text.replace('apiserver.config.k8s.io/v1', 'v1').replace('EncryptionConfiguration', 'EncryptionConfig'),
+      `${text}\n---\n`,
+      `${text}\n---\na: [`,
+      text.replaceAll('\n', '\r'),
+      `${text}# a comment`,
+      text.replace('[secrets]', '[\nsecrets, ""\n]'),
+      text.replace(secret32, `"${secret32.slice(0, 20)}\\\n${secret32.slice(20)}"`),
+      text.replace(secret32, `!!binary ${btoa(secret32)}`),
+      text.replace('resources:', 'resources: #'.padEnd(40_000, '#')),
+    ];
+    for (const form of forms) {
+      assert.deepEqual(parseEncryptionConfiguration(form), parseEncryptionConfiguration(text));
+      const provider = firstProvider(form);
+      assert.ok(provider?.kind === 'secretbox');
+      assert.equal(Buffer.from(provider.keys[0]?.secret() ?? []).toString('base64'), secret32);
+    }
+    for (const name of ['2027-01-09', '1:30', '1234e56789', 'e3']) {
+      const provider = firstProvider(text.replace('name: box', `name: ${name}`));
+      assert.equal(provider?.kind === 'secretbox' && provider.keys[0]?.name, name);
+    }
   });
 
   it('has the API server’s defaults for plugins', () => {
@@ -150,10 +174,15 @@ resources:
       ['wrongType', '', '»'],
       ['wrongType', '', '»just text'],
       ['wrongType', '', '»- a list'],
-      ['severalDocuments', '', `${whole}\n»---\na: b`],
+      ['notJson', '', '»{kind: EncryptionConfiguration}'],
+      ['badCharacter', '', `${whole} # »\x1b[0m`],
+      ['leadingTab', '', `${whole}\n»\t\n`],
+      ['yamlVersion', '', `»%YAML 1.2\n---\n${whole}`],
+      ['duplicateField', provider, under('{<<: {identity: {}}, »identity: {}}')],
       ['missingField', 'apiVersion', '»kind: EncryptionConfiguration'],
       ['wrongApiVersion', 'apiVersion', whole.replace('apiserver.config.k8s.io/v1', '»apiserver.config.k8s.io/v2')],
-      ['wrongKind', 'kind', whole.replace('EncryptionConfiguration', '»EncryptionConfig')],
+      ['wrongKind', 'kind', whole.replace('EncryptionConfiguration', '»Encryption')],
+      ['wrongApiVersion', 'apiVersion', whole.replace('apiserver.config.k8s.io/v1', '»v1')],
       ['missingField', 'resources', `${file()}»`],
       ['emptyList', 'resources[0].resources', file('{resources: »[], providers: [{identity: {}}]}')],
       ['emptyList', 'resources[0].providers', file('{resources: [secrets], providers: »[]}')],
@@ -226,11 +255,11 @@ resources:
     it('is no YAML, or more than a file may be', () => {
       const texts: readonly (readonly [code: string, text: string])[] = [
         ['syntax', 'a: [1, 2'],
-        ['syntax', 'a: b\n\tc: d'],
+        ['leadingTab', 'a: b\n\tc: d'],
         ['syntax', `${file()} [*gone]`],
         ['tooLarge', `${file()} &a [*a]`],
         ['tooLarge', 'x'.repeat(2 ** 20 + 1)],
-        ['tooLarge', `[${'[],'.repeat(5000)}1]`],
+        ['tooLarge', `[${'[],'.repeat(20_000)}1]`],
         ['syntax', '['.repeat(10_000)],
         ['syntax', `${file()} ${'['.repeat(10_000)}${']'.repeat(10_000)}`],
       ];

@@ -1,17 +1,25 @@
-import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, visit } from 'yaml';
-import { readYamlDocuments, YamlNestingError } from '../../../base/yamlDocuments';
+import {
+  type Alias,
+  type Document,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Node,
+  Scalar,
+  visit,
+} from 'yaml';
+import { readPlainScalar } from '../../../base/plainScalar';
 import { ConfigurationError, type ConfigurationProblem, type ConfigurationProblemCode } from '../../configurationError';
 import { providerKinds } from '../../localProviders';
 
-/** Characters. A file with a hundred keys has several thousand. Each thousand takes milliseconds to parse. */
-const maxCharacters = 32 * 1024;
-/** YAML tokens. A file of the maximum length that contains only short keys has 7,000. */
-const maxTokens = 10_000;
 /** Values, including those behind each alias, because nested aliases multiply. */
 const maxNodes = 100_000;
 const maxProblems = 100;
-/** Levels. The deepest field of a configuration is at level eight. */
-const maxNesting = 100;
+/** Levels, including those behind aliases. The deepest field of a configuration is at level eight. */
+export const maxNesting = 100;
+const standardTag = 'tag:yaml.org,2002:';
 
 const fieldNames: ReadonlySet<string> = new Set([
   ...['apiVersion', 'kind', 'resources', 'providers', ...providerKinds],
@@ -56,84 +64,61 @@ export class ConfigurationProblems {
     }
   }
 
+  /** @throws {ConfigurationError} with this problem and all earlier ones. */
+  fail(code: ConfigurationProblemCode, { start, end }: Range): never {
+    this.add(code, { start, end, path: '' });
+    throw this.toError();
+  }
+
   /** @throws {ConfigurationError} if any problem was found. */
   throwIfAny(): void {
     if (this.found.length > 0) {
-      const sorted = this.found.toSorted((a, b) => a.start - b.start);
-      throw new ConfigurationError(sorted.map(({ start: _start, end: _end, ...problem }) => problem));
+      throw this.toError();
     }
+  }
+
+  private toError(): ConfigurationError {
+    const sorted = this.found.toSorted((a, b) => a.start - b.start);
+    return new ConfigurationError(sorted.map(({ start: _start, end: _end, ...problem }) => problem));
   }
 }
 
-/**
- * Parses YAML, which includes JSON, like the API server does: numbers and booleans as in YAML 1.1, with aliases and
- * merge keys resolved.
- *
- * @throws {ConfigurationError} for a text that is not a single valid document.
- */
-export function readConfigurationNode(text: string, problems: ConfigurationProblems): ConfigurationNode {
-  if (text.length > maxCharacters) {
-    problems.add('tooLarge', { start: 0, end: 0, path: '' });
-    problems.throwIfAny();
-  }
-  try {
-    const documents = readYamlDocuments(text, {
-      version: '1.1',
-      maxNesting,
-      maxTokens,
-      onNewLine: problems.lines.addNewLine,
-    });
-    const [document, second] = documents as [Document.Parsed, Document.Parsed?];
-    for (const { pos } of document.errors) {
-      problems.add('syntax', { start: pos[0], end: pos[1], path: '' });
-    }
-    if (second) {
-      problems.add('severalDocuments', { start: second.range[0], end: second.range[1], path: '' });
-    }
-    problems.throwIfAny();
-    const node = new NodeReader(document, problems).read(document.contents, { start: 0, end: text.length }, '');
-    problems.throwIfAny();
-    return node;
-  } catch (error) {
-    if (error instanceof YamlNestingError) {
-      problems.add('syntax', { start: error.offset, end: error.offset, path: '' });
-      problems.throwIfAny();
-    }
-    if (error instanceof RangeError) {
-      // Too many tokens, or aliases nested so deeply that the stack overflows: neither occurs in a valid configuration.
-      problems.add('tooLarge', { start: 0, end: 0, path: '' });
-      problems.throwIfAny();
-    }
-    throw error;
-  }
-}
-
-class NodeReader {
+/** Gives the nodes of a document the types that an API server gives them, with aliases and merge keys resolved. */
+export class NodeReader {
   private nodes = 0;
+  private depth = 0;
   private readonly targets: ReadonlyMap<Alias, Node>;
 
+  /** @param isJson True if the API server would read the text as JSON. */
   constructor(
     document: Document.Parsed,
     private readonly problems: ConfigurationProblems,
+    private readonly isJson = false,
   ) {
     this.targets = targetsOfAliases(document);
   }
 
+  /** @throws {ConfigurationError} for duplicate fields, unknown aliases and too many values. */
+  readWhole(node: unknown): ConfigurationNode {
+    const whole = this.read(node, { start: 0, end: 0 }, '');
+    this.problems.throwIfAny();
+    return whole;
+  }
+
   /** @param place the position to report if the value is missing. */
-  read(node: unknown, place: Range, path: string): ConfigurationNode {
+  private read(node: unknown, place: Range, path: string): ConfigurationNode {
     const range = rangeOf(node) ?? place;
-    if (++this.nodes > maxNodes) {
-      this.problems.add('tooLarge', { ...range, path });
-      this.problems.throwIfAny();
+    if (++this.nodes > maxNodes || this.depth > maxNesting) {
+      this.problems.fail('tooLarge', range);
     }
-    if (isAlias(node)) {
-      const target = this.targets.get(node);
-      if (target === undefined) {
-        this.problems.add('syntax', { ...range, path });
-      }
-      return { ...this.read(target, range, path), ...range };
+    const target = isAlias(node) ? this.targets.get(node) : node;
+    if (isAlias(node) && target === undefined) {
+      this.problems.add('syntax', { ...range, path });
     }
-    return { ...range, path, value: this.value(node, range, path) };
+    this.depth++;
+    const value = this.value(target, range, path);
+    this.depth--;
+    return { ...range, path, value };
   }
 
   private value(node: unknown, range: Range, path: string): NodeValue {
@@ -143,21 +128,25 @@ class NodeReader {
     if (isSeq(node)) {
       return { kind: 'list', items: node.items.map((item, index) => this.read(item, range, `${path}[${index}]`)) };
     }
-    if (!isScalar(node) || node.value === null) {
-      return { kind: 'null' };
+    return isScalar(node) ? this.scalar(node) : { kind: 'null' };
+  }
+
+  /** Source: go-yaml/yaml v2, decode.go and resolve.go. */
+  private scalar({ source = '', type, tag }: Scalar): NodeValue {
+    if (tag === `${standardTag}binary`) {
+      return { kind: 'text', text: Buffer.from(source, 'base64').toString() };
     }
-    const { value, source } = node;
-    switch (typeof value) {
-      case 'string':
-        return { kind: 'text', text: value };
-      case 'number':
-        return { kind: 'number', number: value };
-      case 'boolean':
-        return { kind: 'boolean' };
-      default:
-        // Dates and similar values have no separate type in a configuration.
-        return { kind: 'text', text: source ?? '' };
+    const hasTypeTag = ['int', 'float', 'bool', 'null'].some(name => tag === standardTag + name);
+    const value = hasTypeTag || (tag === undefined && type === Scalar.PLAIN) ? readPlainScalar(source) : source;
+    if (typeof value === 'string') {
+      // No field accepts a value that does not fit its tag.
+      return hasTypeTag ? { kind: 'boolean' } : { kind: 'text', text: value };
     }
+    if (value === null || typeof value === 'boolean') {
+      return { kind: value === null ? 'null' : 'boolean' };
+    }
+    // Go's decoder of JSON refuses 5.0 for an integer. YAML is converted to JSON, which turns it into 5.
+    return { kind: 'number', number: this.isJson && /[.eE]/.test(source) ? Number.NaN : Number(value) };
   }
 
   private fields(
@@ -166,39 +155,39 @@ class NodeReader {
     path: string,
   ): ReadonlyMap<string, ConfigurationNode> {
     const fields = new Map<string, ConfigurationNode>();
-    const merged = new Map<string, ConfigurationNode>();
+    const set = (name: string, field: ConfigurationNode, range: Range): void => {
+      // An API server also refuses a field that overrides a merged one.
+      if (fields.has(name)) {
+        this.problems.add('duplicateField', { ...range, path });
+      }
+      fields.set(name, field);
+    };
     for (const { key, value } of pairs) {
       const range = rangeOf(key) ?? outer;
-      const name = isScalar(key) ? String(key.source ?? key.value) : undefined;
-      if (name === undefined) {
+      if (!isScalar(key)) {
         this.problems.add('wrongType', { ...range, path }, { expected: 'name' });
-      } else if (name === '<<') {
-        this.merge(merged, this.read(value, range, path));
-      } else {
-        if (fields.has(name)) {
-          this.problems.add('duplicateField', { ...range, path });
+      } else if (key.source === '<<' && key.type === Scalar.PLAIN) {
+        for (const [name, field] of this.mergedFields(this.read(value, range, path))) {
+          set(name, field, range);
         }
+      } else {
+        const name = key.source ?? '';
         // An unknown name can contain a secret: `{secret:c2VjcmV0}` is parsed as one long name.
         const step = fieldNames.has(name) ? name : '?';
-        fields.set(name, { ...this.read(value, range, path === '' ? step : `${path}.${step}`), name: range });
+        set(name, { ...this.read(value, range, path === '' ? step : `${path}.${step}`), name: range }, range);
       }
     }
-    return new Map([...merged, ...fields]);
+    return fields;
   }
 
-  private merge(into: Map<string, ConfigurationNode>, { value, ...place }: ConfigurationNode): void {
-    const sources = value.kind === 'list' ? value.items : [{ ...place, value }];
-    for (const source of sources) {
-      if (source.value.kind !== 'map') {
-        this.problems.add('wrongType', source, { expected: 'object' });
-        continue;
+  private mergedFields(node: ConfigurationNode): readonly (readonly [string, ConfigurationNode])[] {
+    return (node.value.kind === 'list' ? node.value.items : [node]).flatMap(source => {
+      if (source.value.kind === 'map') {
+        return [...source.value.fields];
       }
-      for (const [name, field] of source.value.fields) {
-        if (!into.has(name)) {
-          into.set(name, field);
-        }
-      }
-    }
+      this.problems.add('wrongType', source, { expected: 'object' });
+      return [];
+    });
   }
 }
 
@@ -221,7 +210,7 @@ function targetsOfAliases(document: Document.Parsed): ReadonlyMap<Alias, Node> {
   return targets;
 }
 
-function rangeOf(node: unknown): Range | undefined {
+export function rangeOf(node: unknown): Range | undefined {
   const range = (node as { readonly range?: readonly number[] | null } | null | undefined)?.range;
   const [start, end] = range ?? [];
   return start === undefined || end === undefined ? undefined : { start, end };

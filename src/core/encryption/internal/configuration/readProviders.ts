@@ -60,7 +60,8 @@ function readLocal(
   return { kind, keys };
 }
 
-function readSecret(
+/** Returns the bytes of a key, or undefined if the reader has recorded a problem. */
+export function readSecret(
   reader: ConfigurationReader,
   outer: ConfigurationNode,
   node: ConfigurationNode | undefined,
@@ -71,6 +72,11 @@ function readSecret(
     return undefined;
   }
   const secret = bytesFromBase64(text);
+  // Talos writes these instead of a secret, for example in a support bundle.
+  if (text === 'REDACTED' || /^\*+$/.test(text)) {
+    reader.problems.add('redactedSecret', node);
+    return undefined;
+  }
   if (secret === undefined) {
     reader.problems.add('badBase64', node);
     return undefined;
@@ -143,11 +149,24 @@ function readEndpoint(
   node: ConfigurationNode | undefined,
 ): string | undefined {
   const endpoint = reader.requiredText(outer, node, 'endpoint');
-  if (endpoint !== undefined && node && !/^unix:\/\//i.test(endpoint)) {
+  if (endpoint !== undefined && node && !isUnixUrl(endpoint)) {
     reader.problems.add('badEndpoint', node, { expected: 'unix:///path' });
   }
   return endpoint;
 }
+
+/** Returns true if Go's `url.Parse` accepts a text, and its scheme is `unix`. It checks no escapes in the query. */
+function isUnixUrl(text: string): boolean {
+  const [, host = '', path] = /^unix:(?:\/\/([^/?#]*))?([^?#]*)/i.exec(text) ?? [];
+  const hasControlCharacter = /[^\x20-\x7e\x80-\uffff]/.test(text);
+  const hasBadEscape = path?.startsWith('/') === true && /%(?![\da-f]{2})/i.test(path);
+  const isHost = /^[^ :%\\^`{|}]*(?::\d*)?$/.test(host.slice(host.lastIndexOf('@') + 1));
+  return path !== undefined && isHost && !hasControlCharacter && !hasBadEscape;
+}
+
+/** A duration of Go is a whole number of nanoseconds, with 64 bits. */
+const minMilliseconds = 1e-6;
+const maxMilliseconds = 2 ** 63 / 1e6;
 
 const unitMilliseconds: Readonly<Record<string, number>> = {
   ns: 1e-6,
@@ -172,7 +191,7 @@ function readTimeout(reader: ConfigurationReader, node: ConfigurationNode | unde
   const parts = [...unsigned.matchAll(part)];
   const isWhole = parts.length > 0 && parts.map(([all]) => all).join('') === unsigned;
   const milliseconds = sumOf(parts, ([, number, unit = '']) => Number(number) * (unitMilliseconds[unit] ?? 0));
-  if (!isWhole || milliseconds <= 0) {
+  if (!isWhole || milliseconds < minMilliseconds || milliseconds > maxMilliseconds) {
     reader.problems.add('badTimeout', node, { expected: '3s' });
     return undefined;
   }
@@ -189,7 +208,7 @@ function readCacheSize(
   }
   const size = node.value.kind === 'number' ? node.value.number : Number.NaN;
   // For v1, a negative size disables the cache. v2 has no such setting.
-  if (version === 'v2' || !Number.isInteger(size) || size === 0 || Math.abs(size) > maxCacheSize) {
+  if (version === 'v2' || !Number.isInteger(size) || size === 0 || size > maxCacheSize || size < -maxCacheSize - 1) {
     reader.problems.add('badCacheSize', node);
   }
   return size;
