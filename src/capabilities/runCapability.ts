@@ -7,6 +7,7 @@ import type { Button } from '#report/buttons';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { longReplaySentence } from '#report/longReplaySentence';
 import { Answer } from './answer';
+import { auditLogNotes } from './auditLogNotes';
 import type { BackupAccess } from './backups/check/backupAccess';
 import type { Capability, Medium, NodeFindings, RunnerContext, Sources } from './capability';
 import { Completeness, rangesOfInput } from './completeness';
@@ -135,11 +136,13 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
     return completeness.sentences;
   }
 
-  function noteUnnamedFields(): void {
+  function addLastNotes(): void {
     const sentence = unnamedFields.takeSentence();
     if (sentence) {
       warn(sentence);
     }
+    const ofAuditLog = context.auditLog ? auditLogNotes(context.auditLog) : [];
+    ofAuditLog.filter(note => !notes.includes(note)).forEach(warn);
   }
 
   const unnamed = {
@@ -178,7 +181,7 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
         // The file was checked beside the run, whose verdict has assumed that it is intact.
         result = await run();
       }
-      noteUnnamedFields();
+      addLastNotes();
       const gaps = await collectGaps();
       const { conceal } = context;
       return new Answer(capability, { input, result, gaps, notes, medium: host.medium, conceal });
@@ -189,7 +192,7 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
         throw new Error(`There is no stream ${name}.`);
       }
       await guarded(() => write(stream(needed, input, context), collectGaps));
-      noteUnnamedFields();
+      addLastNotes();
       return collectGaps();
     },
   };

@@ -15,6 +15,8 @@ import { judgeSettings } from '#core/diagnosis/internal/settings/judgeSettings';
 import { readSource } from '#core/diagnosis/internal/settings/readSource';
 import { readSettings } from '#core/diagnosis/settingsFile';
 import { maxManifest } from '#core/diagnosis/staticPodManifest';
+import { extractEncryptionConfiguration } from '#core/encryption/extractEncryptionConfiguration';
+import { maxConfigurationCharacters } from '#core/encryption/internal/configuration/configurationText';
 import { parseAtRest } from '#core/encryption/parseAtRest';
 import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
 import { parseEndpoints } from '#core/etcd/endpoint';
@@ -36,6 +38,7 @@ import { fieldHistory, leafPaths } from '#core/kubernetes/fieldHistory';
 import { findBrokenText } from '#core/kubernetes/findBrokenText';
 import { guessLanguage } from '#core/kubernetes/guessLanguage';
 import { hideCredentials, withoutUrlCredentials } from '#core/kubernetes/hideCredentials';
+import { AuditEvents } from '#core/kubernetes/internal/auditEvents';
 import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
 import { maxReadAtOnce } from '#core/kubernetes/internal/fields/configurationFile';
 import { packedTextsOf } from '#core/kubernetes/internal/layers/packedTexts';
@@ -94,7 +97,7 @@ const inThread = { characters: maxAtOnce, beyond: 'in a thread' };
 const rendered = { characters: maxRenderedAtOnce, beyond: 'in a thread' };
 const inUri = { characters: maxDocumentKey, beyond: 'refused' };
 const cut = { characters: 1024, beyond: 'cut' };
-const refused = { characters: 32 * 1024, beyond: 'refused' };
+const refused = { characters: maxConfigurationCharacters, beyond: 'refused' };
 
 const key = bytesFromText('/registry/configmaps/default/a');
 const fieldQuery = { kind: 'field', path: ['a'], operator: '!=', value: 'b' } as const;
@@ -332,6 +335,8 @@ export const workOnTexts: readonly HostileWork<string>[] = [
     run: text => readMemberMetrics(Buffer.from(`etcd_network_active_peers{Remote="${text}"} 1\n`), 0),
   },
   { name: 'value of a metric', run: text => readMemberMetrics(Buffer.from(`process_open_fds ${text}\n`), 0) },
+  { name: 'keys inside a document', limit: refused, run: text => attempt(() => extractEncryptionConfiguration(text)) },
+  { name: 'events of an audit log', run: text => new AuditEvents(() => undefined).read(Buffer.from(text)) },
   { name: 'encryption configuration', limit: refused, run: text => attempt(() => parseEncryptionConfiguration(text)) },
   {
     name: 'timeout in an encryption configuration',

@@ -27,6 +27,9 @@ export async function usersOf(
   context.completeness?.omit(...auditGaps(context));
   const byId = groupBy(entries ?? [], idOfAuditEntry);
   const users = entries ? writes.map(write => findAuditUser(byId, write, etcdPrefixes)) : [];
+  if (ids.size > 0) {
+    context.auditLog?.recordSearch(users.some(user => user !== undefined));
+  }
   // A request makes one change. If that has recorded its writer, a direct write just after it is not from the same
   // request.
   const taken = new Set(users.flatMap((user, at) => (writes[at]?.writer && user?.time) || []));

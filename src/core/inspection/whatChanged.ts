@@ -460,6 +460,7 @@ function finish(
     revision: isRecorded || facts.isDifference ? undefined : revision,
   };
   const found = entries && times === 1 ? findAuditUser(entries, write, facts.source.etcdPrefixes) : undefined;
+  facts.options.auditLog?.recordSearch(found !== undefined);
   // A request makes one change. If that has recorded its writer, a restore just after it is not from the same request.
   const isNamedBefore = (other: Change) => other.id === change.id && other.number < change.number && other.cause.writer;
   const before = found?.time && !writer && !isRecorded ? facts.changes.findLast(isNamedBefore) : undefined;

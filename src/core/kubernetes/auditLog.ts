@@ -6,6 +6,7 @@
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import type { CallOptions } from '../base/keyValue';
+import { AuditEvents } from './internal/auditEvents';
 import { listAt, numberAt, textAt, timeAt, tryParseJson } from './json';
 import { kindOfResource, placesOfKind } from './objectKinds';
 import { describeGroupedKey } from './registryObjects';
@@ -43,8 +44,12 @@ export interface AuditUser {
   readonly time?: number | undefined;
 }
 
-/** @param omit Called for a file that cannot be read. */
+/**
+ * Yields the files at one of the paths that the user has given.
+ * @param omit Called for a file that cannot be read.
+ */
 export type AuditFiles = (
+  path: string,
   omit: () => void,
 ) => AsyncIterable<{ readonly content: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }>;
 
@@ -63,18 +68,20 @@ const storedSubresources: ReadonlySet<string> = new Set([
 
 /** The number of entries that are kept: the last ones that were read. */
 const maxEntries = 200_000;
-/** The maximum length of a line in bytes. It can have two objects of 1.5 MiB, in JSON. */
-const maxLine = 16 * 1024 * 1024;
 const maxText = 253;
-const auditMark = Buffer.from('audit.k8s.io/v1');
+const stageMark = Buffer.from('"stage"');
 const verbMark = Buffer.from('"verb"');
 /** The bytes of the field `verb`, with the start of its value. */
-const verbBytes = 16;
+const verbBytes = 20;
 
 /** Audit logs that are read again for each question, because they can be large and are still being written. */
 export class AuditLog {
   /** True if the last read has dropped entries, or could not read all of a file. */
   isCut = false;
+  /** The paths in which the last read has found no event at all. */
+  pathsWithoutEvents: readonly string[] = [];
+  /** Whether a search for users has found any. Undefined before the first search. */
+  hasHelped: boolean | undefined;
 
   constructor(
     private readonly files: AuditFiles,
@@ -87,78 +94,71 @@ export class AuditLog {
    */
   async read(isWanted: (entry: AuditEntry) => boolean, { signal }: CallOptions = {}): Promise<readonly AuditEntry[]> {
     const entries: AuditEntry[] = [];
-    let isAuditLog = false;
+    const pathsWithEvents = new Set<string>();
     this.isCut = false;
     const omit = () => {
       this.isCut = true;
     };
-    for await (const { content } of this.files(omit)) {
-      for await (const lines of readLines(content, omit)) {
-        throwIfAborted(signal);
-        await yieldIfDue();
-        for (const line of lines.filter(each => each.includes(auditMark))) {
-          const entry = canBeWrite(line) ? entryOf(line.toString()) : undefined;
-          isAuditLog ||= line.includes('"auditID"');
-          if (entry && isWanted(entry)) {
-            entries.push(entry);
+    for (const path of this.paths) {
+      for await (const { content } of this.files(path, omit)) {
+        for await (const events of readEvents(content, omit)) {
+          throwIfAborted(signal);
+          await yieldIfDue();
+          // The log of an API server itself can have the field `auditID` too.
+          if (events.some(event => event.includes(stageMark))) {
+            pathsWithEvents.add(path);
           }
-        }
-        if (entries.length > maxEntries) {
-          entries.splice(0, maxEntries / 4);
-          this.isCut = true;
+          for (const event of events.filter(canBeWrite)) {
+            const entry = entryOf(event.toString(), omit);
+            if (entry && isWanted(entry)) {
+              entries.push(entry);
+            }
+          }
+          if (entries.length > maxEntries) {
+            entries.splice(0, maxEntries / 4);
+            this.isCut = true;
+          }
         }
       }
     }
-    if (!isAuditLog) {
+    if (pathsWithEvents.size === 0) {
       throw new EtcdscopeError('file.unreadable', { path: this.paths.join(', '), reason: 'noAuditLog' });
     }
+    this.pathsWithoutEvents = this.paths.filter(path => !pathsWithEvents.has(path));
     return entries.sort((a, b) => a.from - b.from);
+  }
+
+  /** Records the outcome of a search for users, so that an answer can say if the logs have added nothing to it. */
+  recordSearch(hasFound: boolean): void {
+    this.hasHelped ||= hasFound;
   }
 }
 
-/** Most lines are reads, and parsing them would take most of the time. */
-function canBeWrite(line: Buffer): boolean {
-  for (let at = line.indexOf(verbMark); at >= 0; at = line.indexOf(verbMark, at + 1)) {
-    if (/: ?"(?:create|update|patch|delete)/.test(line.toString('latin1', at, at + verbBytes))) {
+/** Most events are reads, and parsing them would take most of the time. */
+function canBeWrite(event: Buffer): boolean {
+  for (let at = event.indexOf(verbMark); at >= 0; at = event.indexOf(verbMark, at + 1)) {
+    if (/: *"(?:create|update|patch|delete)/.test(event.toString('latin1', at, at + verbBytes))) {
       return true;
     }
   }
   return false;
 }
 
-/** Yields the lines of each chunk. @param omit Called for a line that is too long, and if the file is cut off. */
-async function* readLines(
+/** Yields the events of each chunk. @param omit Called for an event that is too long, and if the file is cut off. */
+async function* readEvents(
   content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   omit: () => void,
 ): AsyncGenerator<readonly Buffer[]> {
-  let parts: Buffer[] = [];
-  let size = 0;
+  const events = new AuditEvents(omit);
   try {
     for await (const chunk of content) {
-      const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
-      const lines: Buffer[] = [];
-      let start = 0;
-      for (let end = bytes.indexOf(10); end >= 0; start = end + 1, end = bytes.indexOf(10, start)) {
-        const last = bytes.subarray(start, end);
-        if (!(size > maxLine)) {
-          lines.push(size > 0 ? Buffer.concat([...parts, last]) : last);
-        }
-        parts = [];
-        size = 0;
-      }
-      size += bytes.length - start;
-      parts.push(Buffer.from(bytes.subarray(start)));
-      if (size > maxLine) {
-        parts = [];
-        omit();
-      }
-      yield lines;
+      yield events.read(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length));
     }
   } catch (error) {
     throwUnless(error, 'file.unreadable', 'snapshot.notUnpacked');
     omit();
   }
-  yield [Buffer.concat(parts)];
+  events.end();
 }
 
 const actions = new Map<unknown, AuditEntry['action']>([
@@ -169,13 +169,14 @@ const actions = new Map<unknown, AuditEntry['action']>([
   ['deletecollection', 'deleted'],
 ]);
 
-function entryOf(line: string): AuditEntry | undefined {
-  // `oc adm node-logs` and container runtimes put a prefix before each line.
-  const event = tryParseJson(line.slice(line.indexOf('{')));
+/** @param omit Called if the text is not valid JSON. */
+function entryOf(json: string, omit: () => void): AuditEntry | undefined {
+  const event = tryParseJson(json);
   if (event === undefined) {
+    omit();
     return undefined;
   }
-  // The copy keeps no slice of the line alive.
+  // The copy keeps no slice of the text alive.
   const text = (...path: string[]) => Buffer.from(textAt(event, ...path)?.slice(0, maxText) ?? '').toString();
   const [group = '', resource = '', subresource = '', namespace = '', name = ''] = [
     'apiGroup',

@@ -26,15 +26,19 @@ function event(second: number, username: string, verb: string, more: object = {}
   });
 }
 
-async function entriesOf(lines: readonly string[]) {
-  const bytes = Buffer.from(lines.join('\n'));
-  // Every line spans several chunks.
-  const content = Array.from({ length: Math.ceil(bytes.length / 100) }, (_, at) =>
-    bytes.subarray(at * 100, at * 100 + 100),
-  );
-  return new AuditLog(async function* () {
+/** @param chunkBytes By default, every event spans several chunks. */
+function logOf(files: Readonly<Record<string, string>>, chunkBytes = 100): AuditLog {
+  return new AuditLog(async function* (path) {
+    const bytes = Buffer.from(files[path] ?? '');
+    const content = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, at) =>
+      bytes.subarray(at * chunkBytes, (at + 1) * chunkBytes),
+    );
     yield { content };
-  }, []).read(() => true);
+  }, Object.keys(files));
+}
+
+async function entriesOf(lines: readonly string[]) {
+  return logOf({ 'audit.log': lines.join('\n') }).read(() => true);
 }
 
 async function namesOf(
@@ -47,6 +51,60 @@ async function namesOf(
   const user = findAuditUser(groupBy(await entriesOf(lines), idOfAuditEntry), sought, undefined);
   return user && `${user.names}${user.isCertain ? '!' : '?'}`;
 }
+
+describe('an audit log', () => {
+  const forged = JSON.parse(event(6, 'forged', 'patch'));
+  const lines = [
+    event(5, 'alice', 'patch', { requestObject: { spec: forged, note: '}"{\\' } }),
+    event(6, 'reader', 'get'),
+    event(7, 'bjørn', 'delete'),
+  ];
+  // The items of a list have no apiVersion.
+  const items = lines.map(line => ({ ...JSON.parse(line), apiVersion: undefined }));
+  const list = { kind: 'EventList', apiVersion: 'audit.k8s.io/v1', metadata: {}, items };
+  const usersIn = async (log: AuditLog) => (await log.read(() => true)).map(({ user }) => user);
+
+  const forms = {
+    'one event in each line': lines.join('\r\n'),
+    'a prefix before each line': lines.map(line => `[pod/a "b] ${line}\n`).join(''),
+    'the list that a webhook receives': JSON.stringify(list),
+    'one list in each line': items.map(item => JSON.stringify({ ...list, items: [item] })).join('\n'),
+    'an indented list': JSON.stringify(list, undefined, 2),
+    'indented events': items.map(item => JSON.stringify(item, undefined, '\t')).join('\n'),
+    'an array': `[${lines.join(',\n')}]`,
+    'the records of a log collector': items.map(item => JSON.stringify({ host: { a: 1 }, log: item })).join('\n'),
+  };
+  for (const [name, text] of Object.entries(forms)) {
+    it(`has the same writes as ${name}`, async () => {
+      for (const chunkBytes of [1, 7, 100, 100_000]) {
+        const log = logOf({ text }, chunkBytes);
+        assert.deepEqual([await usersIn(log), log.isCut], [['alice', 'bjørn'], false]);
+      }
+    });
+  }
+
+  it('can be a list that is longer than any event', async () => {
+    const reads = Array(200).fill({ ...items[1], requestURI: 'x'.repeat(100_000) });
+    const log = logOf({ text: JSON.stringify({ ...list, items: [items[0], ...reads, items[2]] }) }, 65_536);
+    assert.deepEqual([await usersIn(log), log.isCut], [['alice', 'bjørn'], false]);
+  });
+
+  it('loses only the event that is cut off, wherever that is, and says so', async () => {
+    const cut = event(4, 'lost', 'patch');
+    for (let length = cut.indexOf(':"a"'); length < cut.length; length++) {
+      const log = logOf({ text: [cut.slice(0, length), ...lines].join('\n') });
+      assert.deepEqual([await usersIn(log), log.isCut], [['alice', 'bjørn'], true]);
+    }
+  });
+
+  it('names the paths that have no events', async () => {
+    const others = { empty: '', server: '{"msg":"HTTP","auditID":"a"}', list: JSON.stringify({ ...list, items: [] }) };
+    await assert.rejects(usersIn(logOf(others)), { facts: { path: 'empty, server, list', reason: 'noAuditLog' } });
+    const log = logOf({ ...others, audit: lines.join('\n') });
+    await usersIn(log);
+    assert.deepEqual(log.pathsWithoutEvents, ['empty', 'server', 'list']);
+  });
+});
 
 describe('the user of a write', () => {
   it('is not that of a request that has written nothing', async () => {

@@ -104,7 +104,7 @@ describe('the changes of an invented incident', () => {
       return { ...request, ...object, user: `user${index}`, impersonator: undefined, revision: undefined };
     });
     assert.equal((await timeline()).length, 1);
-    const auditLog = { read: async () => entries } as unknown as AuditLog;
+    const auditLog = { read: async () => entries, recordSearch: () => undefined } as unknown as AuditLog;
     for (const { user, name } of entries) {
       assert.match(
         (await timeline({ auditLog, writer: user })).join('\n'),
