@@ -23,6 +23,25 @@ describe('the diagnosis of a few pasted lines', () => {
     );
   });
 
+  it('reads them with the spaces that a terminal or a chat has added', async () => {
+    const health = [1, 2].map(
+      host => `http://10.0.0.${host}:2379 is healthy: successfully committed proposal: took = 2ms`,
+    );
+    const log = [
+      '2026-12-26 12:24:57.429245 I | embed: name = etcd1',
+      '2026-12-26 12:24:57.782363 C | etcdmain: walpb: crc mismatch',
+    ];
+    for (const [lines, expected] of [
+      [health, /Healthy endpoints: 2 of 2/],
+      [log, /snap file of etcd1 is corrupted/],
+    ] as const) {
+      const clean = await reportOf(...lines);
+      assert.match(clean, expected);
+      assert.equal(await reportOf(...lines.map(line => line.padEnd(120))), clean);
+      assert.equal(await reportOf(...lines.map(line => line.replaceAll(' ', '\u00a0'))), clean);
+    }
+  });
+
   it('does not advise replacing what can be the only member', async () => {
     const error = 'write /var/lib/etcd/member/wal/0.wal: input/output error';
     assert.match(

@@ -13,7 +13,7 @@ import { decoded, fieldOf, type LogLine, parseLogLine } from './logLine';
 import { ProgramLogs } from './programLogs';
 import { type Fault, faultIn, reasonOf } from './reasons';
 import { type NumberedLine, RunRecorder } from './runRecorder';
-import { joinWrappedLines } from './wrappedLines';
+import { joinWrappedLines, withoutPadding } from './wrappedLines';
 
 /** What one file has. */
 export interface ReadLog {
@@ -43,6 +43,8 @@ const maxCachedLength = 200;
 const maxStackLines = 20;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the sequences of a terminal begin with one.
 const color = /\x1b\[[\d;]{0,20}m/g;
+/** Chats and web pages put it in place of a space. These are its bytes in UTF-8. */
+const noBreakSpace = '\xc2\xa0';
 
 /** The order of the first lines of a process. A line that does not continue this order begins the next run. */
 const startOrder: Partial<Record<Meaning['kind'], number>> = { variable: 1, arguments: 2, starting: 3, setting: 4 };
@@ -124,7 +126,7 @@ export class LogReader {
   }
 
   finish(): ReadLog {
-    this.addText(joinWrappedLines(this.pasted ?? ''));
+    this.addText(joinWrappedLines(this.pasted?.replaceAll(noBreakSpace, ' ') ?? ''));
     this.pasted = undefined;
     this.add(Buffer.from('\n\n'));
     const runs = [...this.streams.values()].flatMap(stream => stream.runs);
@@ -139,8 +141,8 @@ export class LogReader {
     const text = given.includes('\x1b') ? given.replaceAll(color, '') : given;
     let start = 0;
     for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
-      const line = text.slice(start, Math.min(text[end - 1] === '\r' ? end - 1 : end, start + maxLine));
-      this.readLine(start === 0 ? this.rest + line : line);
+      const line = text.slice(start, Math.min(end, start + maxLine));
+      this.readLine(withoutPadding(start === 0 ? this.rest + line : line));
       start = end + 1;
     }
     this.rest = ((start === 0 ? this.rest : '') + text.slice(start, start + maxLine)).slice(0, maxLine);

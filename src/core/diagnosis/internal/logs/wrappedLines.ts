@@ -5,18 +5,30 @@ import { parseLogLine } from './logLine';
 /** Characters. */
 const minWidth = 50;
 const maxWidth = 320;
+const maxPaddedLine = 4000;
 const terminalWidths = [80, 100, 120, 132, 160, 200];
 
 /** The starts of lines that have no known format, but continue no other line either. */
 const ownStart =
   /^\s*(?:[$#>] |panic: |fatal error: |goroutine \d|[Ee]rror(?::| execution)|==>|\[[\w /-]{3,40}\] |\d{4}[-/]\d\d[-/]\d\d \d\d:|\S+@\S+[:$#]|```|\.\.\.$)/;
 
+/** Removes the carriage return of Windows, and the spaces with which a copy from a terminal fills each row. */
+export function withoutPadding(line: string): string {
+  let end = line.endsWith('\r') ? line.length - 1 : line.length;
+  // A long line keeps its spaces, because its length shows that it was split. `trimEnd` would also remove the byte
+  // 0xa0, which can be the end of a character in UTF-8.
+  while (line.length <= maxPaddedLine && line[end - 1] === ' ') {
+    end--;
+  }
+  return line.slice(0, end);
+}
+
 /**
  * Joins the lines that were wrapped at one width. Empty lines take the place of their parts, so that all keep their
  * numbers.
  */
 export function joinWrappedLines(text: string): string {
-  const lines = text.split(/\r?\n/);
+  const lines = text.split('\n').map(withoutPadding);
   const width = lines.reduce((longest, { length }) => Math.max(longest, length), 0);
   if (width < minWidth || width > maxWidth) {
     return text;
