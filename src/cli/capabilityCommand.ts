@@ -465,12 +465,15 @@ async function answer(
     const gaps = await prepared.stream(output, async (chunks, findGaps) => {
       isEmpty = await deliver(chunks, invocation, findGaps);
     });
+    await session.reportUnusedFiles();
     // A watch has reported its gaps when they occurred.
     gaps.filter(gap => !prepared.notes.includes(gap)).forEach(session.terminal.warn);
     const isIncomplete = gaps.length > 0 && !capability.succeedsWithGaps;
     return isIncomplete || (isEmpty && capability.fails) ? exitCodes.failed : exitCodes.good;
   }
   const found = await prepared.answer();
+  // Before a change is confirmed, because settings without connections protect no cluster.
+  await session.reportUnusedFiles();
   if (capability.effect === 'changes') {
     const change = found.result as ClusterChange;
     const printPrevious = (revision: bigint) => printPreviousValues(opened as Source, change, revision, host, session);

@@ -8,6 +8,7 @@ import { version } from '#package.json';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { frontEnd } from '#report/frontEnd';
 import { textOfReport } from '#report/writers/reportText';
+import { connectionProblemSentence } from '#sources/settings/connectionProblemSentence';
 import { auditLogOption, collect, defineCommand } from './capabilityCommand';
 import { complete, completionScript } from './completion';
 import { defineDecode } from './decodeCommand';
@@ -16,10 +17,10 @@ import { examplesHelp, isKubectlPlugin, optionsHelp, programHelp, programName } 
 import { defineSample } from './sampleCommand';
 import type { McpOptions } from './serveMcp';
 import { exitCodes, Session } from './session';
-import { readSettings } from './sourceOptions';
+import { describeMissingSettings, readSettings } from './sourceOptions';
 import { differences, spellings } from './spellings';
 import { UsageError } from './terminal';
-import { correctWord, type Program, translateCommand } from './translateCommand';
+import { correctWord, findMissingOperand, type Program, translateCommand } from './translateCommand';
 import { formatHint } from './typedCommand';
 
 const groups: Readonly<Record<string, string>> = {
@@ -112,7 +113,7 @@ function createProgram(session: Session): Program {
     )
     .option(
       '--encryption-configuration <file>',
-      'The EncryptionConfiguration of the API servers, to decrypt values. Or the token file of k3s or RKE2, or static_kuberesources of OpenShift.',
+      'The EncryptionConfiguration of the API servers, to decrypt values. Or a file that contains it, controlplane.yaml or secrets.yaml of Talos, the token file of k3s or RKE2, or static_kuberesources of OpenShift.',
     )
     .addOption(
       new Option('--consistency <l|s>', 'With s, reads from one member without a quorum. That can be stale.').choices([
@@ -145,6 +146,7 @@ function createProgram(session: Session): Program {
       session.options = {
         ...options,
         kubeContext,
+        kubeconfig,
         usesKubectl: isKubectlPlugin || kubeconfig !== undefined,
         sendsPassword,
         isUnattended: command.opts().yes === true,
@@ -259,6 +261,19 @@ async function explainParseError(
   if (hint) {
     return new UsageError(`${first}. Did you mean this?\n  ${hint}`);
   }
+  const isUnknownOption = error.code === 'commander.unknownOption';
+  const missing = isUnknownOption ? await findMissingOperand(spellOutSwitches(words), program) : undefined;
+  if (missing === 'value') {
+    // The word is not repeated, because a value can be a secret.
+    return new UsageError(
+      `A word that begins with a dash was taken for an option, and put has no such option. If it is the value or the key, write all options first, and then --:\n  ${programName} put --yes -- KEY VALUE\nYou can also give the value with --file, or through a pipe. For the options of put, add --help.`,
+    );
+  }
+  if (missing === 'argument') {
+    return new UsageError(
+      `${sentence}\nFor the options of a command, add --help. If a key or a name begins with a dash, write all options first, and then -- before it.`,
+    );
+  }
   const verbs = Object.keys(spellings).flatMap(name => (name.startsWith(`${program.program.args[0]} `) ? [name] : []));
   if (error.code === 'commander.unknownCommand' && verbs.length > 0 && !groups[program.program.args[0] ?? '']) {
     return new UsageError(`The command is incomplete. Write one of: ${verbs.join(', ')}.`);
@@ -267,7 +282,12 @@ async function explainParseError(
 }
 
 async function listConnections({ options, terminal }: Session): Promise<void> {
-  const { connections, path, agentAccess } = await readSettings(options);
+  const { connections, path, agentAccess, files } = await readSettings(options);
+  for (const file of files) {
+    for (const problem of file.problems ?? []) {
+      terminal.warn(`${file.path}: ${connectionProblemSentence(problem)}`);
+    }
+  }
   const notesOf = (each: ConnectionConfiguration) =>
     [
       each.production && 'production',
@@ -281,8 +301,7 @@ async function listConnections({ options, terminal }: Session): Promise<void> {
     [each.endpoints.join(',')],
     [notesOf(each).join(', ')],
   ]);
-  const sentence =
-    path === undefined ? 'No settings with connections were found. Name the file with --settings.' : path;
+  const sentence = path ?? describeMissingSettings(options);
   const table = { head: [['ID'], ['Name'], ['Endpoints'], ['Notes']], rows };
   await terminal.print(
     textOfReport(

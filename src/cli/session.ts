@@ -16,6 +16,7 @@ import { guardByAsking, guardBySpelling, type PasswordGuard } from './passwordGu
 import { terminalPodApprover } from './podApprover';
 import { type SourceOptions, usesDefaultEndpoint } from './sourceOptions';
 import { Terminal, UsageError } from './terminal';
+import { describeUnusedFiles } from './unusedFiles';
 
 /** The exit codes of the program. 130 is what shells report for Ctrl+C. */
 export const exitCodes = { good: 0, failed: 1, error: 2, interrupted: 130 } as const;
@@ -116,6 +117,12 @@ export class Session {
       reviewOptions(this.options).forEach(this.terminal.warn);
       this.areSettingsReviewed = true;
     }
+  }
+
+  /** Names the files of the options that a command has not used. Call it when the command has its answer. */
+  async reportUnusedFiles(): Promise<void> {
+    const use = { opened: this.opened?.all ?? [], hasUsedClusterOptions: this.areSettingsReviewed };
+    (await describeUnusedFiles(this.options, use)).forEach(this.terminal.warn);
   }
 
   /** Returns what decrypts and encrypts the values of a connection. */

@@ -18,6 +18,7 @@ import {
 } from '#sources/etcdctl/givenCluster';
 import type { Flags } from '#sources/etcdctl/givenSettings';
 import { connectionNamed } from '#sources/settings/connectionNamed';
+import { connectionProblemSentence } from '#sources/settings/connectionProblemSentence';
 import { readUserSettings, type UserSettings } from '#sources/settings/userSettings';
 import { readGiven, readGivenForTunnel } from './etcdctlOptions';
 import { UsageError } from './terminal';
@@ -40,6 +41,7 @@ export interface SourceOptions extends Flags {
   readonly consistency?: 'l' | 's';
   readonly encryptionConfiguration?: string;
   readonly settings?: string;
+  readonly kubeconfig?: string;
   /** True if the command sends the password of a user that it adds or changes. */
   readonly sendsPassword?: boolean;
   /** True if `--yes` says that nobody is there to answer, although there can be a terminal. */
@@ -60,6 +62,12 @@ export async function readSettings({ settings }: SourceOptions): Promise<UserSet
 /** Returns the connections of all settings files, also the invalid ones. Their marks protect their clusters. */
 export async function readEntries(options: SourceOptions): Promise<readonly ConnectionConfiguration[]> {
   return (await readSettings(options)).files.flatMap(file => file.entries);
+}
+
+export function describeMissingSettings({ settings }: SourceOptions): string {
+  return settings
+    ? `${shortened(settings)} has no valid connection in the setting etcdscope.connections.`
+    : 'No settings of VS Code with connections were found. Name the file with --settings.';
 }
 
 /** Returns true if an option names a cluster that is not in the settings. */
@@ -150,14 +158,15 @@ export function usesDefaultEndpoint(options: SourceOptions): boolean {
  * @throws UsageError if there is no such connection.
  */
 export async function settingsConnection(name: string, options: SourceOptions): Promise<ConnectionConfiguration> {
-  const { connections, path } = await readSettings(options);
+  const { connections, path, files } = await readSettings(options);
   const found = connectionNamed(connections, name);
   if (!found) {
-    throw new UsageError(
+    const sentence =
       path === undefined
-        ? 'No settings of VS Code with connections were found. Name the file with --settings.'
-        : `There is no connection '${shortened(name)}' in ${path}. To list them, run: etcdscope connections`,
-    );
+        ? describeMissingSettings(options)
+        : `There is no connection '${shortened(name)}' in ${path}. To list them, run: etcdscope connections`;
+    const ignored = files.flatMap(({ problems = [] }) => problems).find(({ isIgnored }) => isIgnored);
+    throw new UsageError(ignored ? `${sentence}\n${connectionProblemSentence(ignored)}` : sentence);
   }
   return found;
 }

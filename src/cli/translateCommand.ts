@@ -58,6 +58,21 @@ export async function correctWord(
   return read?.spelling.refused ? undefined : read?.typed;
 }
 
+/** Returns what a command lacks, and what an unknown option can therefore have been meant as. */
+export async function findMissingOperand(
+  words: readonly string[],
+  program: Program,
+): Promise<'value' | 'argument' | undefined> {
+  const { typed, command } = (await readCommand(words, program)) ?? {};
+  if (!typed || !command) {
+    return undefined;
+  }
+  if (command.name() === 'put' && typed.operands.length < 2 && !hasOption(typed, '--file')) {
+    return 'value';
+  }
+  return typed.operands.length === 0 && command.registeredArguments.length > 0 ? 'argument' : undefined;
+}
+
 /** Returns our command for the first operands, and how many of them name it. */
 export function findCommand(operands: readonly string[], program: Command) {
   for (const count of [2, 1]) {
@@ -91,13 +106,13 @@ async function readCommand(words: readonly string[], { program, definitions }: P
   }
   const { name, count, spelling, command } = found;
   if (!command) {
-    return { typed: { name, operands: [], options: [] }, spelling, rules: {} };
+    return { typed: { name, operands: [], options: [] }, spelling, rules: {}, command };
   }
   await definitions.get(command)?.();
   const hasOwn = (option: string) => command.options.some(({ long }) => long === option);
   const rules = { ...commonOptions(hasOwn), ...spelling.options };
   const others = words.filter((_, at) => !positions.slice(0, count).includes(at));
-  return { typed: parseCommand(name, others, createOptionFinder(program, command, rules)), spelling, rules };
+  return { typed: parseCommand(name, others, createOptionFinder(program, command, rules)), spelling, rules, command };
 }
 
 /** Returns the positions of the first two words that are neither options nor their values. */

@@ -58,16 +58,19 @@ export async function listedDeletion(
     keys.delete(latin1FromBytes(key));
   }
   const missing = namesOf([...keys.values()]);
+  const spaceAdvice = [...keys.keys()].some(key => /^[ \t]|[ \t]$/.test(key))
+    ? l10n.t('A line begins or ends with a space or a tab, which counts as a part of its key.')
+    : undefined;
   if (plan.changes.length === 0) {
     const pattern = [...keys.values()].find(hasAsterisk);
     return noChange(
       l10n.t('Nothing was deleted: no listed key exists. Each line must be an exact key: {0}.', missing),
-      pattern && wildcardInKeyText(keyText(pattern), 'delete'),
+      pattern ? wildcardInKeyText(keyText(pattern), 'delete') : spaceAdvice,
     );
   }
   return plannedDeletion(
     cluster,
     plan,
-    presentItems([keys.size > 0 && l10n.t('Listed, but do not exist: {0}.', missing)]),
+    presentItems([keys.size > 0 && l10n.t('Listed, but do not exist: {0}.', missing), spaceAdvice]),
   );
 }

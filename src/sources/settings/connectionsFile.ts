@@ -1,8 +1,7 @@
 /** Exports and imports connections as a file, for a colleague or a different machine. An imported file is untrusted. */
-import { isRecord } from '#core/base/collections';
-import { tryParseJson } from '#core/kubernetes/json';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { type ConfigurationProblem, parseEntry } from './connectionEntry';
+import { parseSettingsText } from './parseSettingsText';
 
 export type SharedConnection = Omit<ConnectionConfiguration, 'id' | 'connectOnStart'>;
 
@@ -49,8 +48,8 @@ export function connectionsFileText(connections: readonly (SharedConnection | Co
  * such a file, or has too many entries.
  */
 export function planImport(text: string, existing: readonly ConnectionConfiguration[]): ConnectionImport | undefined {
-  const file: unknown = tryParseJson(text);
-  const entries = isRecord(file) ? file[setting] : undefined;
+  // People also copy the setting from their settings.json.
+  const entries = parseSettingsText(text)?.[setting];
   if (!Array.isArray(entries) || entries.length > maxImported) {
     return undefined;
   }

@@ -3,14 +3,15 @@
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { type ParseError, parse } from 'jsonc-parser';
 import { isRecord } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
 import { statRegularFile } from '#core/base/regularFile';
 import { readTextFile } from '#core/base/textFile';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConfigurationProblem } from './connectionEntry';
 import { listSpelledEndpoints } from './endpointInput';
 import { parseConnections } from './parseConnections';
+import { parseSettingsText } from './parseSettingsText';
 
 /** The connections of one settings file, also those that cannot be used, and its setting for agents. */
 export interface SettingsFile {
@@ -18,6 +19,8 @@ export interface SettingsFile {
   readonly path?: string;
   readonly entries: readonly ConnectionConfiguration[];
   readonly agentAccess: unknown;
+  /** What is wrong in its connections. Absent in VS Code, which reports that itself. */
+  readonly problems?: readonly ConfigurationProblem[];
 }
 
 export interface UserSettings {
@@ -95,16 +98,15 @@ export async function readUserSettings(given?: string): Promise<UserSettings> {
     const mayHaveMarks = filesWithSettings.has(path) || (given !== undefined && text.trim() !== '');
     if (/etcdscope\.(agents\.)?connections/.test(text) || (bytes && mayHaveMarks)) {
       filesWithSettings.add(path);
-      const errors: ParseError[] = [];
-      const settings: unknown = parse(text, errors, { allowTrailingComma: true });
-      if (errors.length > 0 || !isRecord(settings)) {
+      const settings = parseSettingsText(text);
+      if (settings === undefined) {
         throw new EtcdscopeError('file.unreadable', { path, reason: 'notJson' });
       }
       const setting = settings['etcdscope.connections'];
-      const { connections, ignored, positions } = parseConnections(setting);
+      const { connections, ignored, positions, problems } = parseConnections(setting);
       const spelledEndpoints = new Map([...positions].map(([id, index]) => [id, spelledInEntry(setting, index)]));
       const agentAccess = settings['etcdscope.agents.connections'];
-      files.push({ path, entries: [...connections, ...ignored], agentAccess });
+      files.push({ path, entries: [...connections, ...ignored], agentAccess, problems });
       first ??= connections.length > 0 ? { path, connections, spelledEndpoints, agentAccess } : undefined;
     }
   }

@@ -221,6 +221,13 @@ describe('leases and lists of keys on the command line @newEtcd', function () {
     assert.deepEqual(await storedKeys(), ['order.rpc/10-live']);
   });
 
+  it('keep a key that is listed with a space after it, and name that cause', async () => {
+    await ctl('put', 'padded', 'a');
+    const { stdout, stderr } = await runWithInput('padded \n', 'delete', '--keys-from', '-', '--yes');
+    assert.match(stdout + stderr, /no listed key exists.*ends with a space/s);
+    assert.ok((await storedKeys()).includes('padded'));
+  });
+
   it('keep a listed key that has changed since the plan', async () => {
     await Promise.all(['/a', '/b'].map(key => ctl('put', key, '1')));
     const file = join(folder, 'keys.txt');

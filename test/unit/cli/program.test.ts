@@ -93,3 +93,25 @@ describe('the front ends of the capabilities', () => {
     );
   });
 });
+
+describe('a word that begins with a dash', () => {
+  const run = (...words: readonly string[]) => runCommandLine([...words, '--snapshot=missing.db']);
+
+  it('gets the ways to give it as a value, and is not repeated', async () => {
+    for (const value of ['-Xmx512m', '--hunter2', '-----BEGIN KEY-----\nhunter2', '- hunter2', '---']) {
+      const { code, stderr } = await run('put', '/a', value, '--yes');
+      assert.equal(code, 2);
+      assert.match(stderr, /put --yes -- KEY VALUE\n.* --file/);
+      assert.doesNotMatch(stderr, /-X|hunter|BEGIN/);
+    }
+  });
+
+  it('gets the way to give it as a key', async () => {
+    assert.match((await run('get', '-zone')).stderr, /^Unknown option '-z'\n.* and then -- before it/);
+  });
+
+  it('is an unknown option if nothing else is missing', async () => {
+    const { stderr } = await run('put', '/a', 'b', '--bogus');
+    assert.equal(stderr, "Unknown option '--bogus'\nFor the options of a command, add --help.\n");
+  });
+});

@@ -46,6 +46,12 @@ describe('a file of connections', () => {
     assert.doesNotMatch(text + JSON.stringify(added), /secret/);
   });
 
+  it('can have the comments and commas of a settings.json', () => {
+    const text = '// Team\n{"etcdscope.connections": [{"name": "a", "endpoints": ["http://a:1"],},]}';
+    assert.deepEqual(planImport(text, [])?.added, [{ name: 'a', endpoints: ['http://a:1'] }]);
+    assert.equal(planImport('['.repeat(100_000), []), undefined);
+  });
+
   it('is refused if it is something else, or too long', () => {
     for (const text of ['', '[]', 'null', JSON.stringify({ 'etcdscope.connections': Array(201).fill(production) })]) {
       assert.equal(planImport(text, []), undefined);

@@ -26,6 +26,7 @@ const readers: readonly (readonly [string, string, (path: string) => Promise<unk
   ['rollout.yaml', configuration, async path => (await readHashedConfiguration(path)).configuration],
   ['ca.crt', rootCertificates[0] ?? '', caFile => readTlsFiles({ caFile })],
   ['settings.json', '{"etcdscope.connections":[{"id":"a","name":"ä","endpoints":["http://a:1"]}]}', readUserSettings],
+  ['B.PROTO', 'syntax = "proto3"; message B {}', async path => (await readSchemaFile(path)).messageNames],
   ['a.proto', 'syntax = "proto3"; message A {}', async path => (await readSchemaFile(path)).messageNames],
 ];
 

@@ -34,7 +34,7 @@ export const checkBackupsCapability: Capability<'backups', ShapeType<typeof inpu
   run: async (
     { access, locations, connection, cluster, keyFile, login = {} },
     given,
-    { signal = new AbortController().signal, completeness },
+    { signal = new AbortController().signal, completeness, warn },
   ) => {
     const request: SurveyRequest = {
       cluster,
@@ -42,6 +42,7 @@ export const checkBackupsCapability: Capability<'backups', ShapeType<typeof inpu
       pki: given.pki ?? connection?.backupPki,
       maxAge: parseMaxAge(given.maxAge ?? connection?.backupMaxAge),
       drill: given.drill ? login : undefined,
+      warn,
       signal,
     };
     const survey =

@@ -15,7 +15,7 @@ import {
   newestBackupFirst,
 } from '#core/snapshot/backupRows';
 import { isUnsupportedFormat } from '#core/snapshot/fileFormat';
-import { bytesText } from '#report/messageText';
+import { bytesText, shortened } from '#report/messageText';
 import type { BackupAccess, BackupCheck, Examination, Expectations, Judgment } from './backupAccess';
 import { clockTolerance, isRecentByName, judgeAge, judgeAgeOfFile } from './judgeAge';
 import { judgeFailure } from './judgeFailure';
@@ -45,6 +45,8 @@ export interface SurveyRequest extends Expectations {
   readonly maxAge: number;
   /** Bytes. Larger files are only listed. */
   readonly maxReadBytes?: number;
+  /** Receives a sentence for each of several locations that has no files. */
+  readonly warn?: ((sentence: string) => void) | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -84,7 +86,11 @@ export async function surveyBackups(
   const listings = [];
   // One at a time, because ssh can ask for a password.
   for (const location of new Set(locations)) {
-    listings.push(await access.list(location, request.signal));
+    const listing = await access.list(location, request.signal);
+    if (listing.files.length === 0 && locations.length > 1) {
+      request.warn?.(l10n.t('{0} has no backups.', shortened(location)));
+    }
+    listings.push(listing);
   }
   const listed = listBackupRows(listings.flatMap(({ files }) => files));
   const rows: CheckedBackup[] = [];

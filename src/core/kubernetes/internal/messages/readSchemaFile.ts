@@ -20,7 +20,7 @@ const maxFiles = 500;
  * `readRegularFile`, `notProto` with the `line` if it is known, or `notDescriptors`.
  */
 export async function readSchemaFile(path: string): Promise<MessageSchemaFile> {
-  const isProto = path.endsWith('.proto');
+  const isProto = path.toLowerCase().endsWith('.proto');
   try {
     const { descriptors, ...files } = isProto ? await readProtoFiles(fullPath(path)) : await readDescriptorSet(path);
     const schema = { descriptors, digest: createHash('sha256').update(descriptors).digest('hex') };
