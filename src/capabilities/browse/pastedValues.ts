@@ -7,16 +7,24 @@ import { readDump } from '../dumpFile';
 /**
  * Returns the keys of an export, or of the JSON of etcdctl; undefined for any other input, which is then one value. A
  * flat map is always taken for a value.
+ * @throws EtcdscopeError `dump.invalid` for an export or a response of etcd that is damaged.
  */
 export async function readDumpedKeys(output: Buffer): Promise<readonly DumpedKey[] | undefined> {
-  const [, name] = /^[\s[]*\{\s*"(header|kvs|count|key|keyBase64)"/.exec(output.toString('latin1', 0, 100)) ?? [];
+  const start = output.toString('latin1', 0, 100);
+  // `jq --sort-keys` moves the marks of an export to the front.
+  const [, name] =
+    /^[\s[]*\{\s*"(header|kvs|count|key|keyBase64|exportVersion|exportedPrefix|exportedKeys)"/.exec(start) ?? [];
   if (name === undefined) {
     return undefined;
   }
   // Nothing is written, so neither a response without values nor a part of an export needs a question.
-  const format = name.startsWith('key') ? undefined : 'etcdctl';
+  const format = /^(?:key|export)/.test(name) ? undefined : 'etcdctl';
+  // With these marks, it is no value of an application, and the error names the line that is wrong.
+  const isMarked = name === 'header' ? start.includes('"cluster_id"') : output.includes('"exportVersion"');
   const dump = await readDump(output, undefined, { format, partial: true }).catch(error =>
-    throwUnless(error, 'dump.ambiguous', 'dump.invalid', 'dump.unsupported'),
+    isMarked
+      ? throwUnless(error, 'dump.ambiguous', 'dump.unsupported')
+      : throwUnless(error, 'dump.ambiguous', 'dump.invalid', 'dump.unsupported'),
   );
   return dump && dump.format !== 'map' ? dump.keys : undefined;
 }

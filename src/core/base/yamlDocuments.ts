@@ -49,7 +49,16 @@ export interface YamlOptions extends DocumentOptions, ParseOptions, SchemaOption
  */
 export function readYamlDocuments(
   text: string,
-  { maxNesting, maxTokens, onNewLine, onComment, onLeadingTab, isForGoYaml, omitsEmptyDocuments, ...options }: YamlOptions,
+  {
+    maxNesting,
+    maxTokens,
+    onNewLine,
+    onComment,
+    onLeadingTab,
+    isForGoYaml,
+    omitsEmptyDocuments,
+    ...options
+  }: YamlOptions,
 ): Document.Parsed[] {
   const composer = new Composer({ ...options, uniqueKeys: false });
   // A malicious text can have an error every two characters. Creating their stack traces, which are not used, would

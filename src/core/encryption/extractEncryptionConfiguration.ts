@@ -23,6 +23,8 @@ interface Finding {
 const maxDepth = 3;
 /** Configurations and strings with documents. The output of talosctl has two of each for every node. */
 const maxPlaces = 64;
+/** In all documents and strings together, because each string has its own limit of tokens. */
+const maxScalars = 20_000;
 
 const configurationKind = /^EncryptionConfig(?:uration)?$/i;
 /** Only strings with these words are parsed, because others can be large manifests or scripts. */
@@ -73,6 +75,7 @@ function findInText(text: string): FoundConfiguration {
 class Search {
   hasMachineConfiguration = false;
   private places = 0;
+  private scalars = 0;
 
   findIn(parsed: ConfigurationText, depth: number): readonly Finding[] {
     return parsed.documents.flatMap(document => this.findInDocument(parsed, document, depth));
@@ -108,6 +111,9 @@ class Search {
         }
       },
       Scalar: (_, scalar) => {
+        if (++this.scalars > maxScalars) {
+          problems.fail('tooLarge', { start: 0, end: 0 });
+        }
         const text = depth < maxDepth ? findTextWithKeys(scalar) : undefined;
         if (text !== undefined) {
           countPlace();

@@ -5,7 +5,7 @@ import { ConnectionVault } from '#capabilities/encryption/shared/connectionVault
 import { temporaryFolder } from '#test/support/temporaryFolder';
 
 const text = (resource: string) =>
-  `{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [${resource}], providers: [{identity: {}}]}]}`;
+  `---\n{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [${resource}], providers: [{identity: {}}]}]}`;
 
 describe('the configuration of a connection', () => {
   let directory: string;

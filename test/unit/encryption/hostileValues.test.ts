@@ -13,7 +13,7 @@ import { assertBounded } from '../protocol/assertBounded';
 const plain = bytesFromText('{"apiVersion":"v1","kind":"Secret","metadata":{}}');
 const secret = Buffer.alloc(32, 1).toString('base64');
 const configuration = parseEncryptionConfiguration(
-  `{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [{secretbox: {keys: [{name: key, secret: "${secret}"}]}}, {identity: {}}]}]}`,
+  `---\n{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [{secretbox: {keys: [{name: key, secret: "${secret}"}]}}, {identity: {}}]}]}`,
 );
 
 const keyOf = (name: string) => bytesFromText(`/registry/secrets/${name}`);

@@ -214,7 +214,7 @@ resources:
     const secret = Buffer.alloc(32, 1).toString('base64');
     const configurationOf = (...providers: readonly string[]) =>
       parseEncryptionConfiguration(
-        `{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [${providers.join(', ')}]}]}`,
+        `---\n{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [${providers.join(', ')}]}]}`,
       );
     const keys = (kind: string, ...names: readonly string[]) =>
       `{${kind}: {keys: [${names.map(name => `{name: ${name}, secret: "${secret}"}`).join(', ')}]}}`;

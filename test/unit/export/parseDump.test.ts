@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readDumpedKeys } from '#capabilities/browse/pastedValues';
 import { bytesFromText, latin1FromBytes } from '#core/base/bytes';
 import { isEtcdscopeError } from '#core/base/errors';
 import { formatLeaseId } from '#core/base/keyValue';
@@ -149,5 +150,23 @@ describe('the ID of a lease', () => {
 describe('a flat map in YAML', () => {
   it('can end with an empty document', async () => {
     assert.equal(await read('/a: 1\n---\n'), 'map /a=1');
+  });
+});
+
+describe('the input of decode', () => {
+  it('is an export also with sorted fields', async () => {
+    const sorted = '{"exportVersion":2,"exportedKeys":1,"key":"/a","value":"1"}\n';
+    const keys = await readDumpedKeys(Buffer.from(sorted));
+    assert.deepEqual(
+      keys?.map(({ key }) => latin1FromBytes(key)),
+      ['/a'],
+    );
+  });
+
+  it('is refused with its line if it is a damaged export or response, but not if it can be a value', async () => {
+    for (const text of ['{"key":"/a","value":"1","exportVersion":2}\n{"key"', '{"header":{"cluster_id":1},"kvs":[{']) {
+      await assert.rejects(readDumpedKeys(Buffer.from(text)), { code: 'dump.invalid' });
+    }
+    assert.equal(await readDumpedKeys(Buffer.from('{"key":1')), undefined);
   });
 });

@@ -36,7 +36,7 @@ function readerOf(values: Readonly<Record<string, Uint8Array>>): MemoryReader {
 
 function configurationOf(...entries: readonly string[]) {
   return parseEncryptionConfiguration(
-    `{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [${entries.join(', ')}]}`,
+    `---\n{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [${entries.join(', ')}]}`,
   );
 }
 
@@ -258,7 +258,7 @@ describe('the audit of encryption at rest', () => {
   it('finds a wrong secret behind the right name, and plain values that nobody may read', async () => {
     const right = configurationOf(`{resources: [secrets], providers: [{${localKeys('aescbc', 'key')}}]}`);
     const wrong = parseEncryptionConfiguration(
-      `{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [{aescbc: {keys: [{name: key, secret: "${Buffer.alloc(32, 7).toString('base64')}"}]}}]}]}`,
+      `---\n{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [{aescbc: {keys: [{name: key, secret: "${Buffer.alloc(32, 7).toString('base64')}"}]}}]}]}`,
     );
     const values: Record<string, Uint8Array> = { '/registry/secrets/a/plain': plain };
     for (let index = 0; index < 600; index++) {

@@ -25,7 +25,7 @@ function madeAs(name: string): Uint8Array {
 
 function secretsUnder(...providers: readonly string[]) {
   return parseEncryptionConfiguration(
-    `{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [${providers.join(', ')}]}]}`,
+    `---\n{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [${providers.join(', ')}]}]}`,
   );
 }
 

@@ -93,6 +93,7 @@ describe('the keys inside a document', () => {
     ['a fault in a string', `a: 1\nb: ${btoa(configurationWith(`${one}!`))}`, /line 2, column 4\. .* not valid base64/],
     ['a broken document', `${talos}  a: [${one}`, /not valid YAML/],
     ['a wrong kind', configuration.replace('EncryptionConfiguration', 'Encryption'), /line 2, .* The kind must be/],
+    ['many large strings', JSON.stringify(Array(5).fill(`${talos}a: [${'a,'.repeat(8000)}]`)), /too many values/],
     ['a hundred copies', `---\n${talos}`.repeat(100), /too many values/],
   ];
   for (const [name, text, sentence] of refused) {

@@ -63,7 +63,12 @@ export function parseYamlDump(text: string, isStated: boolean): KeyDump {
 function readDocuments(text: string, lines: LineCounter): readonly Document.Parsed[] {
   try {
     // In this schema, every scalar is a string.
-    return readYamlDocuments(text, { schema: 'failsafe', omitsEmptyDocuments: true, maxNesting, onNewLine: lines.addNewLine });
+    return readYamlDocuments(text, {
+      schema: 'failsafe',
+      omitsEmptyDocuments: true,
+      maxNesting,
+      onNewLine: lines.addNewLine,
+    });
   } catch (error) {
     throw error instanceof YamlNestingError
       ? createLineError('yaml', lines.linePos(error.offset).line, 'nested')
