@@ -19,7 +19,7 @@ import { isOlderRelease } from '#core/snapshot/snapshotDescription';
 import { sizeWithoutDigest } from '#core/snapshot/snapshotDigest';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
 import { maxUnpackedBytes, requireSpaceToUnpack, unpackError } from '#core/snapshot/unpacking';
-import { maxSocketPath } from '../tunnels/tunnelPrograms';
+import { maxSocketPath } from '../tunnels/programFolder';
 
 const run = promisify(execFile);
 

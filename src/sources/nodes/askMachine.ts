@@ -8,7 +8,7 @@ import { runOnHost, sshSilence } from '../tunnels/ssh';
 import type { ProgramTools } from '../tunnels/tunnelPrograms';
 
 /** These failures of ssh come from a machine that is on. */
-const answers = ['signIn', 'cannotAsk', 'declined', 'hostKeyChanged', 'hostKeyUnknown'];
+const answers = ['signIn', 'cannotAsk', 'noexec', 'declined', 'hostKeyChanged', 'hostKeyUnknown'];
 const sshRefusal = /Connection (?:refused|reset|closed by (?!UNKNOWN))/;
 
 /** @throws EtcdscopeError `cancelled`. */

@@ -1,10 +1,8 @@
 /** Starts ssh, kubectl and talosctl. They get a list of arguments and no shell, and never outlive this process. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { EtcdscopeError, throwIfAborted } from '#core/base/errors';
 import { type JsonValue, textAt } from '#core/kubernetes/json';
@@ -13,6 +11,7 @@ import { shortened } from '#report/messageText';
 import { type Asking, serveQuestions } from './askpass';
 import { findAskpassKind, writeAskpass } from './askpassProgram';
 import { guardScript } from './helperScripts';
+import { createProgramFolder, type ProgramFolder } from './programFolder';
 import type { SudoPasswords } from './sudoPasswords';
 
 export interface ProgramTools {
@@ -51,8 +50,6 @@ export interface Invocation extends Destination {
 export const maxStartMilliseconds = 120_000;
 /** The time that a program has to end, and that its children have to close its pipes, in milliseconds. */
 const endMilliseconds = 2000;
-/** Bytes of a path by which a socket can be dialed (unix(4) of macOS; Linux has 107). */
-export const maxSocketPath = 103;
 const maxLineCharacters = 2000;
 const maxLoggedLines = 200;
 /** The maximum output of a program: enough for one line for each Pod of the largest clusters. */
@@ -93,14 +90,15 @@ export function checkedName(program: Destination['program'], name: string, gramm
  * @throws {EtcdscopeError} `connection.tunnelDown` or `connection.tunnelRefused` unless it succeeds; `cancelled`.
  */
 export async function superviseProgram(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<void> {
-  const folder = await mkdtemp(join(chooseFolderParent(), 'etcdscope-'));
+  const place = await createProgramFolder(call.program === 'ssh' && tools.asking !== undefined);
+  const { folder } = place;
   const declined = new AbortController();
   let questions: Questions | undefined;
   let child: ChildProcess | undefined;
   try {
-    questions = await prepareQuestions(call, tools, folder, () => declined.abort());
+    questions = await prepareQuestions(call, tools, place, () => declined.abort());
     throwIfAborted(signal);
-    child = spawn(call.program, [...(questions?.isImpossible ? ['-o', 'BatchMode=yes'] : []), ...call.args(folder)], {
+    child = spawn(call.program, [...(questions?.obstacle ? ['-o', 'BatchMode=yes'] : []), ...call.args(folder)], {
       env: { ...(tools.environment ?? process.env), ...questions?.environment },
       windowsHide: true,
       // Windows searches the current folder for programs first, so the empty private folder is used.
@@ -115,7 +113,7 @@ export async function superviseProgram(call: Invocation, tools: ProgramTools, si
     }
     if (code !== 0) {
       const reason = code === 'missing' ? code : reasonOf();
-      throw programError(call, questions?.isImpossible && reason === 'signIn' ? 'cannotAsk' : reason);
+      throw programError(call, questions?.obstacle?.[reason] ?? reason);
     }
   } finally {
     questions?.close?.();
@@ -124,19 +122,9 @@ export async function superviseProgram(call: Invocation, tools: ProgramTools, si
   }
 }
 
-/**
- * Returns where the private folder of a program is created. Its sockets require a short path, and `ssh -L` one without
- * `:`, `%` or `$`.
- */
-function chooseFolderParent(): string {
-  const parent = tmpdir();
-  const isUsable = Buffer.byteLength(`${parent}/etcdscope-XXXXXX/questions`) <= maxSocketPath && !/[:%$]/.test(parent);
-  return isUsable || process.platform === 'win32' ? parent : '/tmp';
-}
-
 interface Questions {
-  /** True if the installed ssh cannot pass on its questions. */
-  readonly isImpossible?: boolean;
+  /** Set if ssh cannot pass on its questions: the real cause of each failure that an answer could have prevented. */
+  readonly obstacle?: Partial<Record<TunnelReason, TunnelReason>>;
   readonly environment?: NodeJS.ProcessEnv;
   close?(): void;
 }
@@ -145,15 +133,18 @@ interface Questions {
 async function prepareQuestions(
   { program, target }: Destination,
   { asking, environment = process.env }: ProgramTools,
-  folder: string,
+  { folder, forbidsScripts }: ProgramFolder,
   onDeclined: () => void,
 ): Promise<Questions | undefined> {
   if (program !== 'ssh' || !asking) {
     return undefined;
   }
+  if (forbidsScripts) {
+    return { obstacle: { signIn: 'noexec', hostKeyUnknown: 'noexec' } };
+  }
   const kind = await findAskpassKind(folder, environment);
   if (kind === 'none') {
-    return { isImpossible: true };
+    return { obstacle: { signIn: 'cannotAsk' } };
   }
   const variables = await writeAskpass(folder, kind);
   const server = await serveQuestions(folder, target, asking, environment, onDeclined);

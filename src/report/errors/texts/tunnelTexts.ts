@@ -12,6 +12,7 @@ export type TunnelReason =
   | 'hostKeyUnknown'
   | 'signIn'
   | 'cannotAsk'
+  | 'noexec'
   | 'declined'
   | 'noContext'
   | 'forbidden'
@@ -104,6 +105,11 @@ export function tunnelReason(fact: ErrorSubject['fact']): string {
       return l10n.t('The host key of {target} is unknown. Run ssh in a terminal once to verify it.', names);
     case 'signIn':
       return l10n.t('{program} could not sign in to {target}. Check that it can in a terminal, then reconnect.', names);
+    case 'noexec':
+      return l10n.t(
+        'ssh could not sign in to {target}, and etcdscope cannot show its prompts, because the temporary folder is mounted with noexec. Start VS Code with TMPDIR set to a folder in which programs can run. Or accept the host key in a terminal, and use an ssh agent.',
+        names,
+      );
     case 'cannotAsk':
       return l10n.t(
         'ssh could not sign in to {target}, and etcdscope cannot ask for a passphrase or a password with this old ssh. Install OpenSSH 8.4 or later, or use the agent. In PowerShell as administrator, run: Set-Service ssh-agent -StartupType Automatic; Start-Service ssh-agent. Then run as yourself: ssh-add',
