@@ -130,6 +130,12 @@ export function passwordFor({ username }: { readonly username?: string }, option
   return given.username === undefined || given.username === username ? given.password : options.password;
 }
 
+/** Returns true if the options or the variables name this user, and also give a password. */
+export function hasLoginFor({ username }: { readonly username?: string }, options: EtcdctlOptions): boolean {
+  const given = readUser(readGiven(options));
+  return given.password !== undefined && given.username !== undefined && given.username === username;
+}
+
 /** Returns the time limits of a call and of connecting to a member. @throws SettingError. */
 export function readTimeouts(options: EtcdctlOptions): {
   readonly callTimeoutSeconds: number;

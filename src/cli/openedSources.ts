@@ -9,7 +9,7 @@ import { EtcdscopeError, hasCode, throwUnless } from '#core/base/errors';
 import { isRemoteOrPipe, stdinPath } from '#core/base/remotePath';
 import { stateFolder } from '#core/base/stateRecords';
 import type { DumpOptions } from '#core/inspection/keyDump';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import { type ConnectionConfiguration, withoutPasswordSecret } from '#report/connectionConfiguration';
 import type { KnownConnection } from '#report/errors/knownConnections';
 import { describeDoubt, describeUncompared, describeUnknownId } from '#report/protectionTexts';
 import { defaultEndpoint } from '#sources/etcdctl/givenCluster';
@@ -23,7 +23,7 @@ import { membershipOf } from '#sources/protection/matchCluster';
 import type { PodApprover } from '#sources/tunnels/certificatePod';
 import type { RemoteCredentials, RemoteTools } from '#sources/tunnels/openRemote';
 import type { SudoPasswords } from '#sources/tunnels/sudoPasswords';
-import { passwordFor, readGiven, readTimeouts } from './etcdctlOptions';
+import { hasLoginFor, passwordFor, readGiven, readTimeouts } from './etcdctlOptions';
 import { guardBySpelling, type PasswordGuard } from './passwordGuard';
 import {
   flagConnection,
@@ -225,7 +225,9 @@ export class OpenedSources {
 
   async cluster(named: ConnectionConfiguration, { purpose, isMain, isSaved }: ClusterUse): Promise<OpenedSource> {
     const { tlsServerName: serverName } = this.options;
-    const given = isMain && serverName ? { ...named, tls: { ...named.tls, serverName } } : named;
+    // A user who gives the password may have no right to read the Secret.
+    const chosen = isMain && hasLoginFor(named, this.options) ? withoutPasswordSecret(named) : named;
+    const given = isMain && serverName ? { ...chosen, tls: { ...chosen.tls, serverName } } : chosen;
     const { name, kubectl } = given;
     const username = kubectl?.passwordFrom === undefined ? given.username : undefined;
     if (given.username !== undefined) {

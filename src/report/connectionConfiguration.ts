@@ -164,3 +164,12 @@ export function toSshField(hosts: readonly string[]): ConnectionConfiguration['s
   const distinct = [...new Set(hosts)];
   return distinct.length > 1 ? distinct : distinct[0];
 }
+
+/** Returns a connection that does not read its password from a Secret. */
+export function withoutPasswordSecret(configuration: ConnectionConfiguration): ConnectionConfiguration {
+  if (!configuration.kubectl) {
+    return configuration;
+  }
+  const { passwordFrom: _, ...kubectl } = configuration.kubectl;
+  return { ...configuration, kubectl };
+}

@@ -1,6 +1,11 @@
 /** Finds the one cluster behind a host or a context, for front ends that ask no questions. */
 
-import { type ConnectionConfiguration, sshHosts, toSshField } from '#report/connectionConfiguration';
+import {
+  type ConnectionConfiguration,
+  sshHosts,
+  toSshField,
+  withoutPasswordSecret,
+} from '#report/connectionConfiguration';
 import { listEtcdPods, type Scope } from './kubectl';
 import { type FoundEtcd, findOnHost } from './nodeFinder';
 import { findInNamespace } from './podFinder';
@@ -58,7 +63,9 @@ export async function connectionThroughKubectl(
   if (only.nodes && !only.reach.tls && !given?.tls) {
     throw programError(destination, 'onlyOnNode');
   }
-  return connectionOf(only, `${namespace}/${only.name}`, options);
+  const connection = connectionOf(only, `${namespace}/${only.name}`, options);
+  // The Secret has only the password of the user that was found.
+  return connection.username === only.reach.username ? connection : withoutPasswordSecret(connection);
 }
 
 function connectionOf({ reach }: FoundEtcd, name: string, { given }: FindOptions): ConnectionConfiguration {

@@ -4,6 +4,7 @@ import { fieldAt, type JsonValue, listAt, objectAt } from '#core/kubernetes/json
 import { findClientFiles } from './certificatePodPlan';
 import { advertisedUrlOf, getObjects, nameGrammar } from './kubectl';
 import type { FoundEtcd, Reach } from './nodeFinder';
+import { findSecretOfVariable } from './podSecrets';
 import { type ProgramTools, textOrEmpty } from './tunnelPrograms';
 
 export interface FoundPods extends FoundEtcd {
@@ -17,7 +18,9 @@ export interface FoundPods extends FoundEtcd {
 interface Recognized {
   readonly system: string;
   readonly certificates?: readonly [ca: string, certificate: string, key: string];
-  readonly passwordFrom?: string;
+  readonly username?: string;
+  /** Undefined if the Pod does not state it. The user is then asked for the password. */
+  readonly passwordFrom?: string | undefined;
   readonly isOnNode?: boolean;
 }
 
@@ -54,7 +57,7 @@ export async function findInNamespace(
     }
     const place = { ...scope, selector };
     const getEtcd = () => getObjects(scope, 'etcds.druid.gardener.cloud', [name], tools, signal).catch(() => []);
-    const { system, certificates, passwordFrom, isOnNode } = await recognize(pods[0], name, getEtcd);
+    const { system, certificates, username, passwordFrom, isOnNode } = await recognize(pods[0], name, getEtcd);
     const scheme = certificates || isOnNode ? 'https' : 'http';
     const endpoints = [...new Set(pods.map(pod => advertisedUrlOf(pod) ?? `${scheme}://${hostOf(pod)}:2379`))];
     const [caFile, certificateFile, keyFile] = certificates ?? [];
@@ -64,7 +67,7 @@ export async function findInNamespace(
       kubectl: { ...place, ...(passwordFrom && { passwordFrom }) },
       ...(certificates && { tls: { source: 'kubectl', caFile, certificateFile, keyFile } }),
       ...(onNode && { tls: { source: 'pod', ...onNode } }),
-      ...(passwordFrom && { username: 'root' }),
+      ...(username && { username }),
     };
     const nodes = isOnNode ? pods.map(pod => textOrEmpty(pod, 'spec', 'nodeName')) : undefined;
     found.push({ system, name, reach, ...(nodes && { nodes }) });
@@ -124,13 +127,18 @@ async function recognize(
     const client = `${name}-client-tls`;
     return { system: 'etcd-operator', certificates: [`secret/${client}/ca.crt`, ...pair(client)] };
   }
-  const variables = listAt(pod, 'spec', 'containers').flatMap(container => listAt(container, 'env'));
-  const variable = (key: string) => variables.find(each => textOrEmpty(each, 'name') === key);
-  if (variable('BITNAMI_DEBUG')) {
-    const from = (key: string) => textOrEmpty(variable('ETCD_ROOT_PASSWORD'), 'valueFrom', 'secretKeyRef', key);
-    const passwordFrom = `secret/${from('name') || name}/${from('key') || 'etcd-root-password'}`;
-    const hasPassword = variable('ETCD_ROOT_PASSWORD') ?? variable('ETCD_ROOT_PASSWORD_FILE');
-    return { system: 'Bitnami', ...(hasPassword !== undefined && { passwordFrom }) };
+  const hasVariable = (container: JsonValue, key: RegExp) =>
+    listAt(container, 'env').some(each => key.test(textOrEmpty(each, 'name')));
+  const ofBitnami = listAt(pod, 'spec', 'containers').filter(each => hasVariable(each, /^BITNAMI_DEBUG$/));
+  if (ofBitnami.length > 0) {
+    const container = ofBitnami.find(each => hasVariable(each, /^ETCD_ROOT_PASSWORD(?:_FILE)?$/));
+    return container === undefined
+      ? { system: 'Bitnami' }
+      : {
+          system: 'Bitnami',
+          username: 'root',
+          passwordFrom: findSecretOfVariable(pod, container, 'ETCD_ROOT_PASSWORD'),
+        };
   }
   if (secrets.includes(`${name}-certs`)) {
     return { system: 'Kamaji', certificates: [`secret/${name}-certs/ca.crt`, ...pair(`${name}-root-client-certs`)] };

@@ -104,6 +104,70 @@ describe('a cluster behind kubectl', function () {
     assert.equal(stdout, `${Buffer.from(key)}\n`);
   });
 
+  /** As the chart etcd 12.0.20 of bitnami/charts has it, with `auth.rbac.existingSecret`. */
+  const chartFolder = '/opt/bitnami/etcd/secrets';
+  const chartPod = (volume: object, mount: object = { mountPath: chartFolder }, localPort?: number) =>
+    pod('db/my-etcd-0', {
+      container: {
+        env: [
+          { name: 'BITNAMI_DEBUG', value: 'false' },
+          { name: 'ETCD_ROOT_PASSWORD_FILE', value: `${chartFolder}/word` },
+        ],
+        volumeMounts: [
+          { name: 'empty-dir', mountPath: '/opt/bitnami/etcd/' },
+          { name: 'etcd-secrets', ...mount },
+        ],
+      },
+      volumes: [
+        { name: 'empty-dir', emptyDir: {} },
+        { name: 'etcd-secrets', ...volume },
+      ],
+      localPort,
+    });
+  const projected = (...secrets: readonly object[]) => ({
+    projected: { sources: secrets.map(secret => ({ secret })) },
+  });
+
+  it('finds the Secret of a password file by the volumes of the Pod, and guesses none', async () => {
+    const items = [{ key: 'root', path: 'word' }];
+    for (const [expected, object] of [
+      ['secret/login/word', chartPod(projected({ name: 'login' }))],
+      [
+        'secret/login/root',
+        chartPod(projected({ name: 'tls', items: [{ key: 'a', path: 'a' }] }, { name: 'login', items })),
+      ],
+      ['secret/login/root', chartPod({ secret: { secretName: 'login', items } })],
+      [
+        'secret/login/a',
+        chartPod({ secret: { secretName: 'login' } }, { mountPath: `${chartFolder}/word`, subPath: 'a' }),
+      ],
+      [undefined, chartPod(projected({ name: 'login' }, { name: 'other' }))],
+      [undefined, chartPod({ csi: { driver: 'secrets-store.csi.k8s.io' } })],
+      [undefined, chartPod(projected({ name: 'login' }), { mountPath: `${chartFolder}/wo` })],
+    ] as const) {
+      api.objects.splice(0, 1, object);
+      const [found] = await findInNamespace({ context: 'lab', namespace: 'db' }, ['my-etcd-0'], programs, signal);
+      assert.deepEqual([found?.reach.username, found?.reach.kubectl?.passwordFrom], ['root', expected]);
+    }
+  });
+
+  it('signs in with an existing Secret of the chart, or with the login that the user gives @slow', async () => {
+    etcd = await startEtcd({ auth: { rootPassword: 'from the chart' } });
+    api.objects.push(chartPod(projected({ name: 'login' }), undefined, etcd.members[0]?.port));
+    const list = (options: readonly string[], variables = {}) =>
+      runCommandLine(['list', '--kube-context', 'lab', ...options], {
+        ...api.environment,
+        ...variables,
+      } as Environment);
+    assert.equal((await list(['--user', 'root:from the chart'])).code, 0);
+    assert.equal((await list(['--user', 'root'], { ETCDCTL_PASSWORD: 'from the chart' })).code, 0);
+    assert.match((await list(['--user', 'reader'])).stderr, /requires the password of reader/);
+    assert.doesNotMatch(api.requestedPaths.join(), /secrets/);
+    api.objects.push(secret('db/login', { word: 'from the chart' }));
+    assert.equal((await list([])).code, 0);
+    assert.equal((await list(['--user', 'root'])).code, 0);
+  });
+
   it('recognizes each system by its pods, without reading a Secret', async () => {
     const named = (name: string, more = {}) => ({ 'app.kubernetes.io/name': name, ...more });
     const variables = [
@@ -127,7 +191,11 @@ describe('a cluster behind kubectl', function () {
       pod('shoot/etcd-main-0', { labels: named('etcd-main', { 'app.kubernetes.io/managed-by': 'etcd-druid' }) }),
       { kind: 'Etcd', metadata: { name: 'etcd-main', namespace: 'shoot' }, spec: { etcd: { clientUrlTls } } },
       pod('kamaji/kamaji-etcd-0', { labels: named('kamaji'), secrets: ['kamaji-etcd-certs'] }),
-      pod('chart/my-etcd-0', { labels: named('etcd'), container: { env: variables } }),
+      pod('chart/my-etcd-0', {
+        labels: named('etcd'),
+        container: { env: variables, volumeMounts: [{ name: 'files', mountPath: '/secrets' }] },
+        secrets: ['login'],
+      }),
       pod('web/shop-0', { container: { name: 'nginx' } }),
     );
     const found: FoundPods[] = [];
@@ -146,7 +214,7 @@ describe('a cluster behind kubectl', function () {
         'vcluster app=vcluster-etcd,release=dev https://dev-etcd-0.dev-etcd.team.svc:2379 secret/dev-certs/etcd-ca.crt,secret/dev-certs/apiserver-etcd-client.key',
         'etcd-druid app.kubernetes.io/managed-by=etcd-druid,app.kubernetes.io/name=etcd-main https://etcd-main-0.etcd-main.shoot.svc:2379 secret/ca/bundle.crt,secret/client/tls.key',
         'Kamaji app.kubernetes.io/name=kamaji https://kamaji-etcd-0.kamaji-etcd.kamaji.svc:2379 secret/kamaji-etcd-certs/ca.crt,secret/kamaji-etcd-root-client-certs/tls.key',
-        'Bitnami app.kubernetes.io/name=etcd http://my-etcd-0.headless.chart.svc.cluster.local:2379 secret/my-etcd/etcd-root-password',
+        'Bitnami app.kubernetes.io/name=etcd http://my-etcd-0.headless.chart.svc.cluster.local:2379 secret/login/password',
       ],
     );
     assert.doesNotMatch(api.requestedPaths.join(), /secrets/);

@@ -208,6 +208,7 @@ interface PodFields {
   readonly owner?: string;
   readonly container?: object;
   readonly secrets?: readonly string[];
+  readonly volumes?: readonly object[];
   readonly annotations?: object;
   readonly localPort?: number | undefined;
 }
@@ -215,7 +216,7 @@ interface PodFields {
 /** Returns a pod of the StatefulSet that its name begins with. */
 export function pod(
   place: string,
-  { labels, owner = 'StatefulSet', container, secrets = [], annotations, localPort }: PodFields,
+  { labels, owner = 'StatefulSet', container, secrets = [], volumes = [], annotations, localPort }: PodFields,
 ): KubeObject {
   const [namespace = '', name = ''] = place.split('/');
   const set = name.replace(/-\w+$/, '');
@@ -231,7 +232,7 @@ export function pod(
     spec: {
       ...(owner === 'Node' ? { nodeName: 'cp1' } : { subdomain: set }),
       containers: [{ name: 'etcd', ...container }],
-      volumes: secrets.map(secretName => ({ name: 'files', secret: { secretName } })),
+      volumes: [...secrets.map(secretName => ({ name: 'files', secret: { secretName } })), ...volumes],
     },
     status: { phase: 'Running', podIP: '192.0.2.7' },
     localPort,
