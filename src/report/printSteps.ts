@@ -4,9 +4,9 @@ import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '#core/base/collections';
 import { shellWord } from '#core/base/shellQuoting';
 import { distributionOf } from '#core/nodes/distributions';
-import { isLocalStep, writeScript, writeStepCommands } from '#core/nodes/nodeScript';
+import { isLocalStep, runOnce, writeScript, writeStepCommands } from '#core/nodes/nodeScript';
 import type { NodeSetup } from '#core/nodes/nodeSetup';
-import type { NodeStep } from '#core/nodes/nodeStep';
+import type { NodeStep, StepKind } from '#core/nodes/nodeStep';
 import { requireCondition } from '#core/nodes/scriptGuards';
 import { shortened } from './messageText';
 import { describeNodeStep } from './nodeStepTexts';
@@ -16,8 +16,16 @@ interface Block {
   /** The commands of `inspection` only read, so a failure among them stops nothing. */
   readonly type: 'node' | 'local' | 'inspection' | 'manual';
   readonly lines: string[];
+  /** The number of lines at its start that already run only once. */
+  settled: number;
   readonly hasPreparation: boolean;
 }
+
+/**
+ * A block that is run again continues after the last of these that has succeeded. Otherwise it would remove the new
+ * member, or set the new data aside.
+ */
+const unrepeatable: readonly StepKind[] = ['setAside', 'resetCluster', 'addMember'];
 
 /** Returns the blocks for some steps, in their order. @param run See `nameRun`. */
 export function printSteps(steps: readonly NodeStep[], run: string): readonly string[] {
@@ -57,7 +65,11 @@ function divide(steps: readonly NodeStep[], run: string): readonly Block[] {
     if (last?.type === type && identifyNode(last) === identifyNode(step)) {
       last.lines.push(...lines);
     } else if (lines.length > 0) {
-      blocks.push({ node: step.node, type, lines: [...lines], hasPreparation: step.kind === 'prepare' });
+      blocks.push({ node: step.node, type, lines: [...lines], settled: 0, hasPreparation: step.kind === 'prepare' });
+    }
+    const block = blocks.at(-1);
+    if (block && type === 'node' && unrepeatable.includes(step.kind)) {
+      block.settled = block.lines.push(runOnce(step.kind, block.lines.splice(block.settled)));
     }
   }
   return blocks;
@@ -72,11 +84,14 @@ function chooseBlockType(step: NodeStep): Block['type'] {
 
 function enforceOrder(blocks: readonly Block[]): void {
   for (const [index, { lines }] of blocks.entries()) {
-    if (index > 0) {
-      lines.unshift(
-        requireCondition(`[ "$(cat "$work/block")" = ${index} ]`, 'This is not the next block for this machine.'),
-      );
-    }
+    lines.unshift(
+      index > 0
+        ? requireCondition(`[ "$(cat "$work/block")" = ${index} ]`, 'This is not the next block for this machine.')
+        : requireCondition(
+            '[ ! -e "$work/block" ] || [ "$(cat "$work/block")" = 1 ]',
+            'This plan was already carried out here, at least in part. Continue with its next block.',
+          ),
+    );
     lines.push(`echo ${index + 1} >"$work/block"`);
   }
 }

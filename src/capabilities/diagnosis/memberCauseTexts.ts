@@ -237,7 +237,7 @@ export const memberCauseTexts = {
             ? []
             : [
                 ...withTools(node),
-                ...stepsOn(node, 'requireDown', 'stop'),
+                ...stepsOn(node, 'checkTools', 'requireDown', 'stop'),
                 ...planJoin({
                   ...locateMember(cluster, member),
                   membership: member.listedUrl === undefined ? 'absent' : 'added',
@@ -263,7 +263,7 @@ export const memberCauseTexts = {
         ? []
         : each((node, member) => [
             ...withTools(node),
-            ...stepsOn(node, 'requireDown', 'stop'),
+            ...stepsOn(node, 'checkTools', 'requireDown', 'stop'),
             updatePeerUrl(cluster, member, node),
             ...planJoin({ ...locateMember(cluster, member), membership: 'added' }),
           ]),

@@ -180,7 +180,7 @@ export function programText({ message, subject = '', quoted, members, names }: W
     noTalosAddress: {
       title: l10n.t('Talos finds no address for etcd on this node'),
       remedy: l10n.t(
-        'If this lasts, compare talosctl get addresses with cluster.etcd.advertisedSubnets. Talos also ignores an address inside the subnets for Pods and Services, by default 10.244.0.0/16 and 10.96.0.0/12.',
+        'If this lasts, compare talosctl get addresses with advertisedSubnets, in the document EtcdMemberConfig (since Talos 1.15) or else in cluster.etcd. Talos also ignores an address inside the subnets for Pods and Services, by default 10.244.0.0/16 and 10.96.0.0/12.',
       ),
     },
     alreadyBootstrapped: {
@@ -200,7 +200,7 @@ export function programText({ message, subject = '', quoted, members, names }: W
     foreignMember: {
       title: l10n.t('The member list has an address that Talos does not know as a control plane node'),
       remedy: l10n.t(
-        'Compare talosctl etcd members with the nodes. If a node uses the wrong network, set cluster.etcd.advertisedSubnets. Remove a member only if its machine is gone for good.',
+        'Compare talosctl etcd members with the nodes. If a node uses the wrong network, set advertisedSubnets: in the document EtcdMemberConfig if its configuration has the document EtcdCAConfig (since Talos 1.15), or else in cluster.etcd. Remove a member only if its machine is gone for good.',
       ),
     },
     slowSyncs: {
@@ -374,7 +374,7 @@ export function programText({ message, subject = '', quoted, members, names }: W
     talosJoinWaits: {
       title: l10n.t('Talos has not started etcd: the node waits to be bootstrapped, or to join'),
       remedy: l10n.t(
-        'In a NEW cluster, run talosctl bootstrap on one node, once. In an existing cluster, never do that: check that this node reaches the others on port 2379, and that talosctl etcd members has no dead member. talosctl dmesg has the reason.',
+        'In a NEW cluster, run talosctl bootstrap on one node, once. In an existing cluster, never do that: check that this node reaches the others on port 2379, and that talosctl etcd members has no dead member. The reason is in talosctl dmesg, and since Talos 1.15 in talosctl get etcdmembershipstatus.',
       ),
     },
     talosUnhealthy: {

@@ -3,7 +3,7 @@
 import { shellWord } from '../base/shellQuoting';
 import { distributionOf } from './distributions';
 import { findSettings } from './internal/distributions/systemd';
-import type { Commands } from './internal/drivers/driver';
+import type { Commands, Definition } from './internal/drivers/driver';
 import { findWorkFolder } from './nodePaths';
 import { type NodeSetup, setupPlaceholders } from './nodeSetup';
 import type { NodeStep, StepKind } from './nodeStep';
@@ -19,7 +19,14 @@ export function writeStepCommands<Kind extends StepKind>(step: NodeStep<Kind>, r
   return distributionOf(step.node).driver[step.kind]?.(step, run);
 }
 
-const localKinds: readonly StepKind[] = ['rebuild', 'upload', 'copyData', 'createJoinToken', 'copyAuthority'];
+const localKinds: readonly StepKind[] = [
+  'rebuild',
+  'upload',
+  'copyData',
+  'createJoinToken',
+  'copyAuthority',
+  'checkAccess',
+];
 
 /** Returns true if a step runs on the user's machine, and not on its node. */
 export function isLocalStep({ kind, node }: NodeStep): boolean {
@@ -37,8 +44,18 @@ export function writeScript(node: NodeSetup, run: string, commands: Commands): s
   if (definitions.length === 0 && all.length === 1) {
     return all.join();
   }
-  const chain = all.map(command => (command.includes(' ||') ? `{ ${command}; }` : command));
-  return ['(', ...definitions, chain.join(' &&\n'), ')'].join('\n');
+  return ['(', ...definitions, chainCommands(all), ')'].join('\n');
+}
+
+function chainCommands(commands: Commands): string {
+  return commands.map(command => (command.includes(' ||') ? `{ ${command}; }` : command)).join(' &&\n');
+}
+
+/** Returns one command that runs some commands, unless a file in the work folder says that they have succeeded. */
+export function runOnce(name: string, commands: Commands): string {
+  const mark = `"$work/${name}.done"`;
+  const skip = `echo 'Skipping the steps that have already succeeded.'`;
+  return `if [ -e ${mark} ]; then ${skip}; else\n${chainCommands([...commands, `touch ${mark}`])}; fi`;
 }
 
 /** The quotes keep an editor from replacing the blank in all places. */
@@ -56,7 +73,7 @@ function defineNames(node: NodeSetup, run: string, commands: Commands): readonly
   const files = Object.entries({ CACERT: caFile, CERT: certificateFile, KEY: keyFile }).flatMap(([name, path]) =>
     path ? `ETCDCTL_${name}=${shellWord(path)}` : [],
   );
-  const definitions: readonly (readonly [use: RegExp, definition: string])[] = [
+  const definitions: readonly Definition[] = [
     [/\$run\b/, `run=${shellWord(run)}`],
     [/\$\{?data\b|\bas_owner /, `data=${shellWord(node.dataDirectory)}`],
     [/\$work\b/, `work=${findWorkFolder(node, run)}`],
@@ -71,6 +88,12 @@ function defineNames(node: NodeSetup, run: string, commands: Commands): readonly
     [/\bpause /, 'pause() { [ "$(date +%s)" -lt "$end" ] && echo Waiting && sleep 2 || fail "$1"; }'],
     [/"\$@"/, findSettings(node).join('\n')],
   ];
-  const used = definitions.filter(([use]) => commands.some(command => use.test(command)));
-  return used.map(([, definition]) => definition).filter(Boolean);
+  const own: string[] = [];
+  const isUsed = ([use]: Definition) => [...commands, ...own].some(command => use.test(command));
+  for (const each of distributionOf(node).definitions?.toReversed() ?? []) {
+    if (isUsed(each)) {
+      own.unshift(each[1]);
+    }
+  }
+  return [...definitions.filter(isUsed).map(([, definition]) => definition), ...own].filter(Boolean);
 }

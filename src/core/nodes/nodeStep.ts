@@ -49,6 +49,18 @@ export interface StepFields {
   /** Proves that what starts etcd works. */
   checkLauncher: object;
   checkSnapshot: SnapshotNeeds;
+  /** Runs on the user's machine: checks the digest of a snapshot that is not copied before the restore. */
+  checkFile: { readonly file: string };
+  /** Runs on the user's machine: proves that ssh and sudo work, for a later step that requires them. */
+  checkAccess: object;
+  /** Checks that the node has what the step `awaitKubectl` requires. */
+  checkKubectl: object;
+  /** Checks that a node whose distribution manages its members can have its member removed, and can then join. */
+  checkRejoin: ListedAs;
+  /** Proves that the checks have succeeded for all of these nodes, and that the snapshot is still there. */
+  requireChecked: { readonly nodes: readonly NodeSetup[]; readonly file: string };
+  /** Proves that the step `awaitEmpty` has succeeded for all of these nodes. */
+  requireEmpty: { readonly nodes: readonly NodeSetup[] };
   /** Proves that at least `minMembers` others work, belong to one cluster, and are its majority. */
   requireMajority: Through & { readonly minMembers: number; readonly clusterId?: string | undefined };
   /**
@@ -65,9 +77,9 @@ export interface StepFields {
   requireNoLaterWrites: { readonly revision: number };
   /**
    * Checks that a node whose distribution manages its members is configured for joining the others, or else for a
-   * restore.
+   * restore. In a restore, `earlier` are the nodes that start before this one.
    */
-  checkRole: { readonly joins: boolean };
+  checkRole: { readonly joins: boolean; readonly earlier?: readonly NodeSetup[] };
   saveSnapshot: object;
   /** Restores the uploaded snapshot beside the current data. */
   stageData: { readonly initialCluster: string; readonly bump: bigint | undefined };
@@ -137,6 +149,8 @@ export interface StepFields {
   /** No driver has commands for it: the upgrade of each distribution does this. */
   replaceRelease: { readonly version: string };
 
+  /** Waits until a node that was wiped waits for a cluster. */
+  awaitEmpty: object;
   /** Waits until the member serves, with at least this revision. An empty member is healthy too. */
   awaitMember: { readonly minRevision: bigint };
   /** Grants a lease and revokes it, which changes no key. */

@@ -50,7 +50,7 @@ export function prepareFirstNode({
   const [first] = nodes;
   return {
     copy: [{ kind: 'upload', node: first, file }],
-    prepare: [...stepsOn(nodes, 'prepare'), { kind: 'checkSnapshot', node: first, ...needs }],
+    prepare: [...stepsOn(nodes, 'prepare', 'checkTools'), { kind: 'checkSnapshot', node: first, ...needs }],
   };
 }
 
@@ -62,6 +62,7 @@ export function restoreEachMember({ nodes, apiServers, file, needs, bump, minRev
     copy: onEach(node => ({ kind: 'upload', node, file })),
     prepare: [
       ...stepsOn(nodes, 'prepare', 'checkTools', 'checkNode', 'provideTools', 'checkLauncher'),
+      ...stepsOn(apiServers.slice(0, 1), 'checkKubectl'),
       ...onEach(node => ({ kind: 'checkSnapshot', node, ...needs })),
       ...onEach(node => ({ kind: 'stageData', node, initialCluster, bump })),
     ],

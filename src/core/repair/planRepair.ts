@@ -265,7 +265,12 @@ export function planNewCluster(
       cluster.revision,
       ...targets.map(({ position }) => Number(position?.revision ?? 0)),
     ),
-    preparation: [...checkSpace(nodes, data.needs.bytes), ...copy, ...prepare],
+    // A repair runs kubectl only on the nodes on which it has found that program.
+    preparation: [
+      ...checkSpace(nodes, data.needs.bytes),
+      ...copy,
+      ...prepare.filter(step => step.kind !== 'checkKubectl'),
+    ],
     guards: [
       ...stepsOn(nodes, 'checkNode'),
       ...guardRemoval(nodes, gone, kind),

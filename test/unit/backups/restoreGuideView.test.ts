@@ -125,6 +125,12 @@ describe('a restore plan in words', () => {
     );
   });
 
+  it('mentions no encryption keys for a cluster without Kubernetes', () => {
+    for (const keyNames of [[], undefined]) {
+      assert.doesNotMatch(textOf({ system: 'systemd', hasKubernetes: false, keyNames }), /encryption/i);
+    }
+  });
+
   it('restores a learner if all voting members are gone', () => {
     const withLearner = { ...description, members: members.map(each => ({ ...each, isLearner: each.name === 'a' })) };
     assert.match(textOf({ description: withLearner }), /Not restored: a\./);
@@ -135,11 +141,11 @@ describe('a restore plan in words', () => {
     for (const [system, expected] of [
       [
         'k3s',
-        /Remove server from config.*\/bootstrap\/.*systemctl stop.*restore-path="\$work\/snapshot\.db" --etcd-s3=false &&/s,
+        /Remove server from .config.*\/bootstrap\/.*systemctl stop.*restore-path="\$work\/snapshot\.db" --etcd-s3=false &&/s,
       ],
-      ['rke2', /rke2-killall\.sh &&/],
+      ['rke2', /systemctl stop rke2-server &&\n.*rke2-killall\.sh" &&/],
       ['openshift', /static_kuberesources.*cluster-restore\.sh "\$work"/s],
-      ['talos', /copy \/var\/lib\/etcd.*deletes all of \/var.*label=ETCD/s],
+      ['talos', /echo ETCD.*copy \/var\/lib\/etcd.*deletes all of \/var.*reset --graceful=false/s],
     ] as const) {
       assert.match(textOf({ system }), expected);
       assert.match(textOf({ system }), /not run on that system/);

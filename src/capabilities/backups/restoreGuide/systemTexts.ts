@@ -30,6 +30,28 @@ const tokenText = () =>
     tokensFolder,
   )}`;
 
+/** Servers without etcd are not in the member list, so no block is printed for them. */
+function describeRancher(unit: string, needs: string): SystemText {
+  return {
+    needs: `${needs} ${l10n.t('Each server must be configured with that token, also one with disable-etcd.')}`,
+    phases: {
+      stop: {
+        title: l10n.t('Stop every member'),
+        text: `${l10n.t('Continue only if the step before has succeeded on ALL machines.')} ${l10n.t(
+          'If some servers have the setting disable-etcd, first run `systemctl stop {0}` on them.',
+          unit,
+        )}`,
+      },
+    },
+    lastStep: {
+      title: l10n.t('Check the kubelets and the operators'),
+      text: `${l10n.t('If some servers have the setting disable-etcd, first run `systemctl start {0}` on them.', unit)} ${l10n.t(
+        'The raised revision makes the kubelets and the operators list their objects again. Restart any that keeps old state.',
+      )}`,
+    },
+  };
+}
+
 const systemTexts: Readonly<Record<System, () => SystemText>> = {
   kubeadm: () => ({
     description: l10n.t('etcd in static pods'),
@@ -48,8 +70,8 @@ const systemTexts: Readonly<Record<System, () => SystemText>> = {
       'On a new machine, the folder pki from the archive of k0s backup, in the data directory of k0s. The first controller keeps its own k0s.yaml, and the others join it with new tokens.',
     ),
   }),
-  k3s: () => ({ needs: tokenText() }),
-  rke2: () => ({ needs: `${tokenText()} ${l10n.t('All Pods on the servers are stopped.')}` }),
+  k3s: () => describeRancher('k3s', tokenText()),
+  rke2: () => describeRancher('rke2-server', `${l10n.t('All Pods on the servers are stopped.')} ${tokenText()}`),
   openshift: () => ({
     needs: l10n.t(
       'ssh to each node, and static_kuberesources*.tar.gz of the same backup and patch release. If one member has its data, quorum-restore.sh of 4.18 and later requires no backup.',
@@ -65,8 +87,8 @@ const systemTexts: Readonly<Record<System, () => SystemText>> = {
     needs: l10n.t('On new machines, the former secrets of the cluster.'),
     phases: {
       prepare: {
-        title: l10n.t('Copy the data and the log of each node'),
-        text: l10n.t('The next step deletes both. For a new machine, skip this step and the next one.'),
+        title: l10n.t('Check each node, and copy its data and its log'),
+        text: l10n.t('The next step deletes both. Run all blocks in the same folder, also those for a new machine.'),
       },
       stop: {
         title: l10n.t('Wipe each node'),
@@ -75,6 +97,7 @@ const systemTexts: Readonly<Record<System, () => SystemText>> = {
         ),
       },
       replace: { title: l10n.t('Restore the first node'), text: l10n.t('The others join automatically.') },
+      join: { title: l10n.t('Wait until the other nodes have joined'), text: '' },
     },
   }),
 };

@@ -6,7 +6,7 @@ import type { ClientFiles, NodeSetup, Peer } from '../../nodeSetup';
 import type { NodeStep } from '../../nodeStep';
 import type { Rejoin } from '../../planRejoin';
 import type { RestoreInput, RestoreSteps } from '../../planRestore';
-import type { Driver } from '../drivers/driver';
+import type { Definition, Driver } from '../drivers/driver';
 
 /** What logs and files show of a member whose node was not probed. */
 export interface MemberTraces {
@@ -36,6 +36,8 @@ export interface Distribution extends DistributionLayout {
   /** Returns the command that prints the log of etcd, if one does. */
   readonly writeLogCommand?: (node: NodeSetup) => string;
   readonly driver: Driver;
+  /** The names that the commands of its driver use, besides those that all scripts can have. */
+  readonly definitions?: readonly Definition[];
   planRestore(restore: RestoreInput): RestoreSteps;
   /** Returns the steps that give a member a new copy of the data. Its old files are kept. */
   planRejoin(rejoin: Rejoin): readonly NodeStep[];

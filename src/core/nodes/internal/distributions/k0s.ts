@@ -10,7 +10,7 @@ import type { NodeSetup } from '../../nodeSetup';
 import { type NodeStep, stepsOn } from '../../nodeStep';
 import type { Rejoin } from '../../planRejoin';
 import { prepareFirstNode, type RestoreInput, type RestoreSteps } from '../../planRestore';
-import { maxWaitSeconds, requireCondition, requireTrusted, waitUntil } from '../../scriptGuards';
+import { maxWaitSeconds, requireCondition, requirePrograms, requireTrusted, waitUntil } from '../../scriptGuards';
 import { hostOfUrl } from '../../urlParts';
 import { commonDriver, requireStopped, runAsRootOn } from '../drivers/commonDriver';
 import { awaitRevision } from '../drivers/controlPlaneSteps';
@@ -36,6 +36,7 @@ const driver: Driver = {
   ...commonDriver,
   prepare: () => [
     requireCondition(`systemctl cat ${unit} >/dev/null`, `This machine has no unit ${unit}.`),
+    requirePrograms(['mountpoint', 'namei']),
     requireTrusted(program),
     requireCondition(
       `[ -z "$(find_owner "\${data%/etcd}")" ] && ! mountpoint -q "$data"`,
@@ -44,10 +45,15 @@ const driver: Driver = {
     createWorkFolder,
     `journalctl -u ${unit} -n 10000 -o short-iso >>"$work/k0s.log"`,
   ],
+  checkTools: () => [...commonDriver.checkTools(), requirePrograms(['tar', 'gzip', 'install'])],
   checkRole: ({ joins }) => {
     if (joins) {
       const advice = `Add --token-file=/etc/k0s/k0stoken to the unit ${unit}. Without it, this controller would start an empty cluster.`;
-      return [findTokenFile, requireCondition('[ -n "$token" ]', advice)];
+      return [
+        findTokenFile,
+        requireCondition('[ -n "$token" ]', advice),
+        `[ -w "\${token%/*}" ] ||\n  fail "The folder of the token file $token is missing or read-only."`,
+      ];
     }
     // The restore takes the peer address from the k0s.yaml in its archive, which in a backup is that of any controller.
     return [
@@ -62,6 +68,7 @@ const driver: Driver = {
   },
   // Its API server is ready only if its member has a quorum.
   requireMajority: () => [
+    requirePrograms(['timeout']),
     requireCondition(
       `${kubectl} get --raw=/readyz/etcd`,
       'This controller has no quorum. Run this block on one that works.',
@@ -116,7 +123,7 @@ function planRestore(restore: RestoreInput): RestoreSteps {
   const [first, ...others] = nodes;
   const { copy, prepare } = prepareFirstNode(restore);
   return {
-    copy,
+    copy: [...copy, ...stepsOn(others, 'checkAccess')],
     prepare: [...prepare, ...nodes.map((node): NodeStep => ({ kind: 'checkRole', node, joins: node !== first }))],
     stop: stepsOn(nodes, 'stop'),
     replace: [
@@ -133,12 +140,16 @@ function planRestore(restore: RestoreInput): RestoreSteps {
 function planRejoin({ node, isServing, through, others, listedUrl = node.peerUrl }: Rejoin): readonly NodeStep[] {
   const name = others[0]?.name ?? 'CONTROLLER';
   const other = { ...node, host: name, name };
+  const majority: NodeStep = { kind: 'requireMajority', node: other, through, minMembers: 1 };
   return [
-    { kind: 'prepare', node },
+    ...stepsOn([node, other], 'checkAccess'),
+    majority,
+    ...stepsOn(node, 'prepare', 'checkTools'),
     { kind: 'checkRole', node, joins: true },
     { kind: isServing ? 'saveSnapshot' : 'requireDown', node },
     { kind: 'stop', node },
-    { kind: 'requireMajority', node: other, through, minMembers: 1 },
+    // The member that was stopped can have been a part of the quorum.
+    majority,
     { kind: 'removeMember', node: other, through, listedUrl },
     ...join(node, other),
   ];

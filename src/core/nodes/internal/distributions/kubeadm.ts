@@ -14,7 +14,14 @@ import { type NodeSetup, setupPlaceholders } from '../../nodeSetup';
 import { stepsOn } from '../../nodeStep';
 import { rejoinWithEtcdctl } from '../../planRejoin';
 import { restoreEachMember } from '../../planRestore';
-import { isSimpleFlag, maxWaitSeconds, requireCondition, requireTrusted, waitUntil } from '../../scriptGuards';
+import {
+  isSimpleFlag,
+  maxWaitSeconds,
+  requireCondition,
+  requirePrograms,
+  requireTrusted,
+  waitUntil,
+} from '../../scriptGuards';
 import { hostOfUrl } from '../../urlParts';
 import {
   checkRelease,
@@ -146,6 +153,8 @@ const driver: Driver = {
   stop: () => [requireKubeletCertificate, ...parkManifest('etcd.yaml'), restartKubelet, 'sleep 2', ...endProcess],
   start: () => [...returnManifest('etcd.yaml'), restartKubelet],
   restart: () => [
+    requirePrograms(['flock']),
+    requirePkill,
     requireKubeletCertificate,
     'systemctl stop kubelet',
     "trap 'systemctl start kubelet' EXIT",

@@ -1,19 +1,24 @@
 /**
  * OpenShift, with the scripts of its operator. Not run on it. Source: openshift/cluster-etcd-operator, bindata/etcd,
- * releases 4.14 to 4.18.
+ * releases 4.14 to 4.18, and e4a5c63a.
  */
 
 import { createWorkFolder, usualDataDirectory } from '../../nodePaths';
 import { stepsOn } from '../../nodeStep';
 import { rejoinWithEtcdctl } from '../../planRejoin';
 import { prepareFirstNode } from '../../planRestore';
-import { maxWaitSeconds, requireCondition, waitUntil } from '../../scriptGuards';
+import { maxWaitSeconds, requireCondition, requirePrograms, waitUntil } from '../../scriptGuards';
 import { commonDriver, isStopped } from '../drivers/commonDriver';
 import { parkManifest } from '../drivers/controlPlaneSteps';
 import type { Driver } from '../drivers/driver';
 import type { Distribution } from './distribution';
 
 const scripts = '/usr/local/bin';
+const configMaps = '/etc/kubernetes/static-pod-resources/etcd-certs/configmaps';
+
+function requireFiles(...paths: readonly string[]): string {
+  return `for file in ${paths.join(' \\\n  ')}\n  do [ -f $file ] || fail "The scripts of OpenShift require $file."; done`;
+}
 
 const driver: Driver = {
   rebuild: commonDriver.rebuild,
@@ -23,10 +28,23 @@ const driver: Driver = {
     createWorkFolder,
     `find /var/log/pods -maxdepth 1 -name 'openshift-etcd_etcd-*' -exec cp -rL {} "$work/" ';'`,
   ],
-  // The script misses the archive only after it has moved the data.
+  checkTools: () => [
+    ...commonDriver.checkTools(),
+    requirePrograms(['crictl']),
+    requireFiles(`${configMaps}/etcd-scripts/etcd.env`, `${configMaps}/etcd-scripts/etcd-common-tools`),
+  ],
+  // The script runs when the other members are stopped, and misses the archive only after it has moved the data.
   checkSnapshot: step => [
     ...commonDriver.checkSnapshot(step),
-    `find "$work" -name 'static_kuberesources*.tar.gz' -exec tar -tzf {} ';' | grep -q . ||\n  fail "Copy static_kuberesources*.tar.gz of the same backup to $work."`,
+    requirePrograms(['podman']),
+    requireFiles(`${configMaps}/restore-etcd-pod/pod.yaml`),
+    // Some releases of the script give up if they find a different file there.
+    requireCondition(
+      `! grep -q 'is not empty' ${scripts}/cluster-restore.sh ||\n  ! ls -A "$data" | grep -vE '^(member|revision.json|etcd_perf.*)$'`,
+      'Move the files above out of the data directory. The restore would refuse them.',
+    ),
+    `archive=$(find "$work" -maxdepth 1 -name 'static_kuberesources*.tar.gz' | sort -V | tail -n 1)`,
+    `tar -tzf "$archive" static-pod-resources >/dev/null ||\n  fail "Copy static_kuberesources*.tar.gz of the same backup to $work."`,
   ],
   stop: () => [
     // The script exists since 4.18.

@@ -62,6 +62,15 @@ const checkDataDirectory: Commands = [
   requireCondition('(as_owner true)', 'Working as the owner of the data requires setpriv and setsid of util-linux.'),
 ];
 
+/** The last 32 bytes of a snapshot are the SHA-256 of the rest. */
+export const checkDigest: Commands = [
+  `digest=$(tail -c 32 ${nodeSnapshotFile} | od -An -v -tx1 | tr -d ' \\n')`,
+  requireCondition(
+    `[ "$(head -c -32 ${nodeSnapshotFile} | sha256sum)" = "$digest  -" ]`,
+    'The copy of the snapshot is missing or corrupted.',
+  ),
+];
+
 /** etcdctl refuses a flag whose variable is set, and the user's shell can have it. */
 function etcdctlAt(endpoints: readonly string[]): string {
   return `ETCDCTL_ENDPOINTS=${shellWord(endpoints.join())} ${etcdctl}`;
@@ -205,13 +214,14 @@ export const commonDriver = {
   checkTools: () => [requirePrograms([...guardTools, 'sha256sum', 'od'])],
   checkNode: () => checkDataDirectory,
   checkLauncher: () => [],
-  checkSnapshot: ({ bytes }) => [
-    // The last 32 bytes of a snapshot are the SHA-256 of the rest.
-    `digest=$(tail -c 32 ${nodeSnapshotFile} | od -An -v -tx1 | tr -d ' \\n')`,
+  checkAccess: ({ node }) => [
     requireCondition(
-      `[ "$(head -c -32 ${nodeSnapshotFile} | sha256sum)" = "$digest  -" ]`,
-      'The copy of the snapshot is missing or corrupted.',
+      runAsRootOn(node, 'true'),
+      'A later step requires ssh to this machine, and sudo without a password.',
     ),
+  ],
+  checkSnapshot: ({ bytes }) => [
+    ...checkDigest,
     'as_owner mkdir -p -m 700 "$data"',
     ...checkFreeSpace('"$data"', bytes),
   ],
@@ -381,6 +391,7 @@ export const commonDriver = {
     ];
     return [waitUntil(maxWaitSeconds.brief, agree.join(' &&\n  '), 'Not all members answer with the same data.')];
   },
+  checkKubectl: () => [],
   awaitKubectl: () => [],
   compareHashes: ({ through }) => [`${etcdctlAt(through)} endpoint hashkv -w table`],
   inspect: ({ commands }) => commands,

@@ -79,6 +79,8 @@ export function awaitRevision(kubectl: string, minRevision: bigint): Commands {
   ];
 }
 
+const requireKubectl = `[ ! -e ${kubeadmAdminConfiguration} ] || ${requireTrusted('kubectl')}`;
+
 export const controlPlaneSteps = {
   // It has no state, and takes up to a minute to end on request.
   stopApiServer: () => [
@@ -93,10 +95,11 @@ export const controlPlaneSteps = {
     // A pattern is no error on a machine without a kubelet.
     `${isKubeletExpired} ||\n  systemctl try-restart 'kubelet.servic[e]'`,
   ],
+  checkKubectl: () => [requireKubectl],
   awaitKubectl: () => {
     const works = `${kubeadmKubectl} get --raw=/readyz </dev/null &&\n  ${kubeadmKubectl} get namespace kube-system </dev/null`;
     return [
-      `[ ! -e ${kubeadmAdminConfiguration} ] || ${requireTrusted('kubectl')}`,
+      requireKubectl,
       waitUntil(
         maxWaitSeconds.start,
         `[ ! -e ${kubeadmAdminConfiguration} ] ||\n  { ${works}; }`,

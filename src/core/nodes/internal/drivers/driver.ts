@@ -11,6 +11,9 @@ import type { NodeStep, StepKind } from '../../nodeStep';
 
 export type Commands = readonly string[];
 
+/** A variable or a function of the shell. A script has it if a command, or a later definition, matches `use`. */
+export type Definition = readonly [use: RegExp, definition: string];
+
 /** A step without an entry, or with the result undefined, is left to a person. */
 export type Driver = {
   readonly [Kind in StepKind]?: (step: NodeStep<Kind>, run: string) => Commands | undefined;
