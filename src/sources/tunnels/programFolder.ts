@@ -1,8 +1,9 @@
 /** The private folder of a program, for its sockets and for the script that passes on the questions of ssh. */
 
-import { access, constants, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { access, constants, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
+import { createPrivateFile } from '#core/base/regularFile';
 import { stateFolder } from '#core/base/stateRecords';
 
 /** Bytes of a path by which a socket can be dialed (unix(4) of macOS; Linux has 107). */
@@ -50,7 +51,8 @@ function suitsSockets(parent: string): boolean {
 async function permitsScripts(folder: string): Promise<boolean> {
   const probe = join(folder, 'probe');
   try {
-    await writeFile(probe, '', { mode: 0o700 });
+    const file = await createPrivateFile(probe);
+    await file.chmod(0o700).finally(() => file.close());
     await access(probe, constants.X_OK);
     return true;
   } catch {
