@@ -42,6 +42,8 @@ export function printPhases(phases: readonly (readonly NodeStep[])[], run: strin
   for (const own of groupBy(onNodes, identifyNode).values()) {
     if (own.length > 1 && own[0]?.hasPreparation) {
       enforceOrder(own);
+    } else if (own.some(({ settled }) => settled > 0)) {
+      refuseAfterEnd(own);
     }
   }
   return blocks.map(phase => phase.map(block => printBlock(block, run)));
@@ -94,6 +96,14 @@ function enforceOrder(blocks: readonly Block[]): void {
     );
     lines.push(`echo ${index + 1} >"$work/block"`);
   }
+}
+
+/** Without this, a block that has run to its end would skip its guards, and restart a healthy member. */
+function refuseAfterEnd(blocks: readonly Block[]): void {
+  for (const { lines } of blocks) {
+    lines.unshift(requireCondition('[ ! -e "$work/finished" ]', 'This plan was already carried out here.'));
+  }
+  blocks.at(-1)?.lines.push('touch "$work/finished"');
 }
 
 function printBlock({ node, type, lines }: Block, run: string): string {

@@ -72,11 +72,13 @@ describe('printed steps, with stand-ins for the programs of a node @slow', funct
   it('continue after the data was set aside, and leave the new data alone', async () => {
     const shell = create([], () => '');
     const node = setupOf('systemd', 1);
-    const steps = stepsOn({ ...node, system: 'other' }, 'prepare', 'setAside');
-    for (const content of ['old', 'new']) {
-      shell.write(node.host, '/var/lib/etcd/member/snap/db', content);
-      assert.ok((await shell.pasteAll(printSteps(steps, 'run'))).isSuccess);
-    }
+    const blocks = printSteps(stepsOn({ ...node, system: 'other' }, 'prepare', 'setAside', 'resumeProcess'), 'run');
+    shell.write(node.host, '/var/lib/etcd/member/snap/db', 'old');
+    assert.equal((await shell.pasteAll(blocks)).isSuccess, false);
+    shell.write(node.host, '/var/lib/etcd/member/snap/db', 'new');
+    shell.addStandIn(node.host, '/bin/pkill');
+    assert.equal((await shell.pasteAll(blocks)).isSuccess, true);
+    assert.match((await shell.pasteAll(blocks)).output, /already carried out/);
     assert.deepEqual(
       ['member.before-run', 'member'].map(name => shell.read(node.host, `/var/lib/etcd/${name}/snap/db`)),
       ['old', 'new'],
