@@ -86,8 +86,7 @@ export class AuditEvents {
   /** Returns the position of the last byte that it has read. */
   private readString(chunk: Buffer, from: number): number {
     let { matched = -1, isEscaped } = this;
-    const first = matched < 0 && !isEscaped ? skipOrdinaryBytes(chunk, from) : from;
-    for (let at = first; at < chunk.length; at++) {
+    for (let at = from; at < chunk.length; at++) {
       const byte = chunk[at];
       if (byte === newline) {
         this.end();
@@ -174,16 +173,4 @@ export class AuditEvents {
     }
     this.offset += chunk.length;
   }
-}
-
-/** Returns the position of the next byte that can end a string or begin an escape. Most of a log is in strings. */
-function skipOrdinaryBytes(chunk: Uint8Array, from: number): number {
-  const { length } = chunk;
-  for (let at = from; at < length; at++) {
-    const byte = chunk[at];
-    if (byte === quote || byte === backslash || byte === newline) {
-      return at;
-    }
-  }
-  return length;
 }
