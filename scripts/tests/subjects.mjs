@@ -89,6 +89,8 @@ const subjects = {
     quick: 'documentSaver',
     also: [
       'browse/references',
+      'compressedObjects',
+      'frontEnds/compressedStorage',
       'core/kubernetes',
       'directEdits',
       'health/lostQuorum',

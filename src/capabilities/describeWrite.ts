@@ -1,8 +1,8 @@
 /** Says what a write has changed, and hides what the front end hides. */
 
-import { equalBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { haveSameContent } from '#core/kubernetes/compressedStorage';
 import {
   type DescribedChange,
   type DescribeOptions,
@@ -21,7 +21,7 @@ export function describing({ conceal }: RunContext): typeof describeChange {
     const [old, current] = [before, after].map(value => value && (conceal?.compared(key, value) ?? value));
     const described = describeChange({ key, before: old, after: current }, etcdPrefixes, options);
     // A concealed object lacks the fields that cannot be named.
-    const hasHiddenChange = described.change.what === 'same' && before && after && !equalBytes(before, after);
+    const hasHiddenChange = described.change.what === 'same' && before && after && !haveSameContent(before, after);
     return hasHiddenChange ? { ...described, change: { what: 'bytes' } } : described;
   };
 }

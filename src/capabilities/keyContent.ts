@@ -15,6 +15,7 @@ import { readableRevision } from '#core/keyspace/oldestRevision';
 import { unitedSpans } from '#core/keyspace/spans';
 import { type WalkedPage, walkKeys } from '#core/keyspace/walkKeys';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { decompressObject } from '#core/kubernetes/compressedStorage';
 import { registryOfKey } from '#core/kubernetes/registryPath';
 import { quoted } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
@@ -119,15 +120,17 @@ export async function* walkKeysOfAnswer(
  */
 export async function readShownContent(keyValue: KeyValue, context: RunContext): Promise<Uint8Array> {
   const plaintext = await readPlaintext(keyValue, context);
-  return context.conceal?.value(keyValue.key, plaintext, plaintext !== keyValue.value) ?? plaintext;
+  return context.conceal?.value(keyValue.key, plaintext, isEncryptedAtRest(keyValue.value)) ?? plaintext;
 }
 
-/** Returns a value decrypted if possible, and otherwise as it is stored. It has its secrets, so never show it. */
+/** Returns a value decrypted and unpacked as far as possible. It has its secrets, so never show it. */
 export async function readPlaintext(
   keyValue: Pick<KeyValue, 'key' | 'value'>,
   { decrypt }: RunContext,
 ): Promise<Uint8Array> {
-  return (isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined) ?? keyValue.value;
+  return (
+    (isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined) ?? decompressObject(keyValue.value)
+  );
 }
 
 export const delimiterField = () =>

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { compressedObjectText } from '#report/compressedTexts';
+import { compressionProblemText } from '#report/compressedTexts';
 
 /** Returns why a value cannot be shown as a whole; undefined if it can. A text can, even if it is no valid JSON. */
 export function describeUndecodedPart({ format, value, problem, text }: DecodedValue): string | undefined {
   if (format === 'kubernetes-compressed') {
-    return compressedObjectText();
+    return compressionProblemText(problem);
   }
   if (isEncryptedAtRest(value)) {
     return l10n.t('The value cannot be decrypted with the keys of this connection.');

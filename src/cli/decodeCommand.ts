@@ -18,7 +18,6 @@ const problemTexts = {
     'A value is not a whole object: it is cut off, corrupted, or followed by other data. For several values, use etcdctl get -w json.',
   noKind: 'The value names no kind, so it is not an object as an API server stores it.',
   encrypted: 'Some values are encrypted, and no key decrypts them. Give --encryption-configuration.',
-  compressed: 'The API server has compressed a value, and etcdscope cannot read that format yet.',
   noKeys: 'etcdctl has found no keys.',
 };
 

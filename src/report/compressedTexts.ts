@@ -1,16 +1,20 @@
-/** What all front ends say about objects that the API server has compressed. */
+/** What all front ends say about a compressed object that cannot be unpacked. */
 
 import * as l10n from '@vscode/l10n';
-import { numberText } from './messageText';
+import type { Problem } from '#core/kubernetes/decodingProblem';
 
-/** Returns the sentence about the one object that is shown. */
-export function compressedObjectText(): string {
-  return l10n.t('The API server has compressed this object, and etcdscope cannot read that format yet.');
-}
-
-/** Returns the sentence about the objects that an answer could not check, search or list. */
-export function compressedObjectsText(count: number): string {
-  return count === 1
-    ? l10n.t('The API server has compressed 1 object, which etcdscope cannot read yet.')
-    : l10n.t('The API server has compressed {0} objects, which etcdscope cannot read yet.', numberText(count));
+/** Returns undefined for any other problem. */
+export function compressionProblemText(problem: Problem | undefined): string | undefined {
+  switch (problem?.code) {
+    case 'badChecksum':
+      return l10n.t('This compressed object is corrupted: its bytes do not match its checksum.');
+    case 'badCompression':
+      return l10n.t('This compressed object is invalid: it does not unpack to an object of the declared size.');
+    case 'unknownCompression':
+      return l10n.t(
+        'This object is compressed with an algorithm that Kubernetes 1.38 does not have. Its checksum is correct, so a newer API server may be able to read it.',
+      );
+    default:
+      return undefined;
+  }
 }

@@ -1,3 +1,4 @@
+import { declaredSize } from '#core/kubernetes/compressedStorage';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { textAt } from '#core/kubernetes/json';
 import { shownMessage } from '#core/kubernetes/shownValue';
@@ -7,7 +8,7 @@ const maxEventBytes = 16 * 1024;
 
 /** Returns the reason and the message of a Kubernetes Event; undefined for other values, and if it is encrypted. */
 export function eventWords(key: Uint8Array, value: Uint8Array): string | undefined {
-  if (value.length > maxEventBytes) {
+  if (declaredSize(value) > maxEventBytes) {
     return undefined;
   }
   const { kind, object } = decodeValue(key, value);

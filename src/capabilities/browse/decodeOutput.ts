@@ -20,7 +20,7 @@ const maxDumpedBytes = 32 * 1024 ** 2;
 export interface DecodedOutput {
   readonly text: string;
   /** Absent if everything was decoded. */
-  readonly problem?: 'terminal' | 'notWhole' | 'noKind' | 'encrypted' | 'compressed' | 'noKeys' | undefined;
+  readonly problem?: 'terminal' | 'notWhole' | 'noKind' | 'encrypted' | 'noKeys' | undefined;
   /** Says which fields cannot be named. Absent if there are none. */
   readonly note?: string | undefined;
 }
@@ -77,9 +77,6 @@ async function decodeValueOutput(
   if (content.format === 'encrypted') {
     throw new EtcdscopeError('encryption.locked', { key: keyText(key), ...content.atRest });
   }
-  if (content.format === 'kubernetes-compressed') {
-    return { text: '', problem: 'compressed' };
-  }
   const isWhole = !content.problem && (format === 'yaml' || content.object !== undefined);
   return {
     text: withLineEnd((format === 'json' ? renderJson : renderYaml)(content, options)),
@@ -117,9 +114,6 @@ function findProblem(entries: readonly DecodedEntry[]): DecodedOutput['problem']
   }
   if (entries.some(({ content }) => content.format === 'encrypted')) {
     return 'encrypted';
-  }
-  if (entries.some(({ content }) => content.format === 'kubernetes-compressed')) {
-    return 'compressed';
   }
   return entries.some(({ content }) => content.problem) ? 'notWhole' : undefined;
 }

@@ -9,7 +9,6 @@ import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import type { JsonValue } from '#core/kubernetes/json';
 import { compileColumns, compileTemplate } from '#core/kubernetes/outputTemplates';
 import { renderJson } from '#core/kubernetes/renderValue';
-import { compressedObjectsText } from '#report/compressedTexts';
 import { keysText } from '#report/messageText';
 import { jsonLine } from '#report/writers/dataFormats';
 import type { RunContext } from '../capability';
@@ -70,7 +69,12 @@ function formatGapField(gaps: readonly string[]): string {
 
 function formatObject(format: KubectlFormat, read: ReadValue, input: GetInput, context: RunContext): string {
   const { content } = read;
-  if (content.problem && format === 'json' && !isEncryptedAtRest(content.value)) {
+  if (
+    content.problem &&
+    format === 'json' &&
+    !isEncryptedAtRest(content.value) &&
+    content.format !== 'kubernetes-compressed'
+  ) {
     context.completeness?.omit(l10n.t('A part of the value cannot be decoded.'));
   }
   noteUndecodedParts(read, context);
@@ -89,19 +93,13 @@ async function* readObjects(
   context: RunContext,
 ): AsyncGenerator<ReadValue> {
   let omitted = 0;
-  let compressed = 0;
   for await (const { stored, revision } of streamPage(selectObjects(source, named, input, context), input)) {
     const read = await readValue(source, stored, revision, input, context);
-    if (read.content.format === 'kubernetes-compressed') {
-      compressed++;
-    } else if (read.content.object === undefined) {
+    if (read.content.object === undefined) {
       omitted++;
     } else {
       yield read;
     }
-  }
-  if (compressed > 0) {
-    context.completeness?.omit(compressedObjectsText(compressed));
   }
   if (omitted > 0) {
     context.completeness?.omit(

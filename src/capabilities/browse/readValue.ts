@@ -15,6 +15,7 @@ import { numberReadings } from '#core/kubernetes/renderHex';
 import { renderYaml } from '#core/kubernetes/renderValue';
 import { listUnnamedFields, type UnnamedField } from '#core/kubernetes/unnamedFields';
 import { decodeContent } from '#core/kubernetes/unpackValue';
+import { compressionProblemText } from '#report/compressedTexts';
 import { keyFromInput, prefixFromInput } from '#report/keyInput';
 import { bytesText, nameText, numberText } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
@@ -86,7 +87,8 @@ export async function readValue(
   const value = await readShownContent(stored, context);
   const shown = decodeContent(key, value, reader.etcdPrefixes);
   // A concealed object is written anew, and would look intact.
-  const isRewritten = context.conceal !== undefined && shown.kind !== undefined;
+  const isObject = shown.kind !== undefined || shown.format === 'kubernetes-compressed';
+  const isRewritten = context.conceal !== undefined && isObject;
   const actual = isRewritten ? decodeValue(key, await readPlaintext(stored, context)) : shown;
   const decoded = actual.problem ? { ...shown, problem: actual.problem } : shown;
   const content = withResourceVersion(decoded, stored, reader.etcdPrefixes);
@@ -98,8 +100,8 @@ export async function readValue(
     ...(provider !== undefined && { encryption: { provider, version, keyName } }),
     content,
     text: (chooseEditMode(key, content, reader.etcdPrefixes) === 'text' && content.text) || yamlOf(content, input),
-    isObject: content.kind !== undefined || content.format === 'kubernetes-compressed',
-    isUndecodable: content.kind !== undefined && breaksList(key, actual, reader.etcdPrefixes),
+    isObject,
+    isUndecodable: isObject && breaksList(key, actual, reader.etcdPrefixes),
     unnamedFields: listUnnamedFields(actual),
   };
 }
@@ -163,7 +165,9 @@ export function valueView(read: ReadValue): ReportView {
     verdict: {
       level: content.problem || isUndecodable ? 'warning' : 'information',
       sentence: keyText(key),
-      detail: isUndecodable ? undecodableText() : describeContent(content),
+      detail: isUndecodable
+        ? presentItems([compressionProblemText(content.problem), undecodableText()]).join(' ')
+        : describeContent(content),
     },
     sections: presentItems([
       { title: l10n.t('Details'), table: { rows: rows.map(row => row.map(cell => [cell])) } },

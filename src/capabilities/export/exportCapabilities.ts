@@ -142,9 +142,7 @@ class Export {
 function noteDocument(key: Uint8Array, value: Uint8Array, { completeness, unnamedFields }: RunContext): void {
   if (isEncryptedAtRest(value)) {
     completeness?.omit(l10n.t('Some values cannot be decrypted, so the export has only their encrypted bytes.'));
-  } else if (isCompressedObject(value)) {
-    completeness?.omit(l10n.t('Some objects are not decoded, because the API server has compressed them.'));
-  } else if (hasEnvelope(value)) {
+  } else if (hasEnvelope(value) || isCompressedObject(value)) {
     const decoded = decodeValue(key, value);
     unnamedFields?.add(key, listUnnamedFields(decoded));
     if (decoded.problem) {

@@ -98,8 +98,6 @@ function omissionTexts(): Readonly<Record<OmissionReason, (count: string) => str
         'NOT INCLUDED: objects that are encrypted at rest with a key that this connection does not have ({0}).',
         count,
       ),
-    compressed: count =>
-      l10n.t('NOT INCLUDED: objects that the API server has compressed, which etcdscope cannot read yet ({0}).', count),
     damaged: count => l10n.t('NOT INCLUDED: objects that cannot be decoded ({0}).', count),
     deceptive: count =>
       l10n.t('NOT INCLUDED: objects that do not match their key, or that kubectl would take for a list ({0}).', count),

@@ -8,6 +8,7 @@ import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import type { MessageTypeOf } from '#core/kubernetes/messageType';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { type DesiredKey, type PlannedChange, planChanges } from '#core/writes/changePlan';
+import { CompressedWrites } from '#core/writes/compressedWrites';
 import { rebaseIgnoringStatus } from '#core/writes/concurrentChanges';
 import { Generations } from '#core/writes/generations';
 import { withIdentities } from '#core/writes/objectIdentities';
@@ -100,7 +101,8 @@ export async function keyWrites(
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });
   const identified = await withIdentities(exact.changes, store.etcdPrefixes, { codec, keepsUids });
-  const different = await new Generations({ reader: store, codec }).continueAll(identified);
+  const readable = await new CompressedWrites({ reader: store, codec }).adaptAll(identified);
+  const different = await new Generations({ reader: store, codec }).continueAll(readable);
   const unchanged = exact.unchanged + exact.changes.length - different.length;
   const returning = keepsUids
     ? await returningChanges(

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '#core/base/keyValue';
 import { readKey } from '#core/keyspace/readKey';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { CompressedWrites } from '#core/writes/compressedWrites';
 import { isStatusUpdate, writeIgnoringStatus } from '#core/writes/concurrentChanges';
 import { Generations } from '#core/writes/generations';
 import { withIdentities } from '#core/writes/objectIdentities';
@@ -52,8 +53,8 @@ export function replacedValueText(key: Uint8Array): string {
 }
 
 /**
- * Returns the change that writes the bytes of a file as they are, except that an object keeps its uid, and that
- * plaintext never replaces an encrypted value.
+ * Returns the change that writes the bytes of a file as they are, except that an object keeps its uid, that it is
+ * unpacked if the cluster may not read it otherwise, and that plaintext never replaces an encrypted value.
  */
 export async function binaryValueChange(
   cluster: ChangedCluster,
@@ -97,10 +98,11 @@ async function prepareValue(
     codec,
     keepsUids: true,
   });
-  const value = await new Generations({ reader, codec }).continue(
+  const readable = await new CompressedWrites({ reader, codec }).adapt(
     { key, value: change?.value ?? before.value },
     before.value,
   );
+  const value = await new Generations({ reader, codec }).continue({ key, value: readable }, before.value);
   const { protection } = await atRest.open(target, before.value);
   // A value that was saved to a file can be loaded again without the key that decrypts it.
   if (isEncryptedAtRest(value) || !protection) {

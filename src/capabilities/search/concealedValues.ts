@@ -68,8 +68,12 @@ export class ConcealedValues {
 
   private async concealValue(stored: KeyValue): Promise<Uint8Array> {
     const plaintext = await readPlaintext(stored, this.context);
-    const { value, hasHiddenParts } = await this.concealer.conceal(stored.key, plaintext, plaintext !== stored.value);
-    // The search has its own sentences for encrypted and compressed values.
+    const { value, hasHiddenParts } = await this.concealer.conceal(
+      stored.key,
+      plaintext,
+      isEncryptedAtRest(stored.value),
+    );
+    // The search has its own sentences for encrypted values, and for objects that cannot be unpacked.
     if (hasHiddenParts && !isEncryptedAtRest(plaintext) && !isCompressedObject(plaintext)) {
       this.withHiddenParts.add(value);
     }

@@ -135,11 +135,8 @@ async function* findMatches(
       if (each.hasMoved) {
         context.completeness?.readsSeveralRevisions();
       }
-      const { locked, compressed, skipped, skippedKeys, notText, notTextKeys, withoutValue } = each;
-      onProgress(
-        { locked, compressed, skipped, skippedKeys, notText, notTextKeys, withoutValue },
-        concealed?.hiddenKeys,
-      );
+      const { locked, skipped, skippedKeys, notText, notTextKeys, withoutValue } = each;
+      onProgress({ locked, skipped, skippedKeys, notText, notTextKeys, withoutValue }, concealed?.hiddenKeys);
     },
   });
   for await (const { key, lines, value } of found) {

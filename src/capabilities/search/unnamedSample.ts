@@ -1,5 +1,6 @@
 import { latin1FromBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
+import { isCompressedObject } from '#core/kubernetes/compressedStorage';
 import { hasEnvelope } from '#core/kubernetes/objectEnvelope';
 import { findUnnamedFields, type UnnamedField } from '#core/kubernetes/unnamedFields';
 import type { RunContext } from '../capability';
@@ -20,7 +21,7 @@ export class UnnamedSample {
 
   add(keyValues: readonly KeyValue[]): void {
     for (const { key, value } of keyValues) {
-      if (this.found.length === maxObjects || !hasEnvelope(value)) {
+      if (this.found.length === maxObjects || !(hasEnvelope(value) || isCompressedObject(value))) {
         continue;
       }
       const directory = latin1FromBytes(key.subarray(0, key.lastIndexOf(slash)));

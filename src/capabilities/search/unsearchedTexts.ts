@@ -1,18 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import type { SearchValuesProgress } from '#core/inspection/searchValues';
-import { compressedObjectsText } from '#report/compressedTexts';
 import { quoted } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
 
 /** The numbers of values that a search has omitted, by the reason, with the first of their keys. */
 export type Unsearched = Pick<
   SearchValuesProgress,
-  'locked' | 'compressed' | 'withoutValue' | 'skipped' | 'skippedKeys' | 'notText' | 'notTextKeys'
+  'locked' | 'withoutValue' | 'skipped' | 'skippedKeys' | 'notText' | 'notTextKeys'
 >;
 
 export const allSearched: Unsearched = {
   locked: 0,
-  compressed: 0,
   withoutValue: 0,
   skipped: 0,
   skippedKeys: [],
@@ -35,7 +33,6 @@ export function fieldHint(): string {
 /** Returns a sentence for each reason why values were not searched. */
 export function unsearchedSentences({
   locked,
-  compressed,
   withoutValue,
   skipped,
   skippedKeys,
@@ -46,7 +43,6 @@ export function unsearchedSentences({
   return [
     locked === 1 && l10n.t('1 value is encrypted and was not searched.'),
     locked > 1 && l10n.t('{0} values are encrypted and were not searched.', numberText(locked)),
-    compressed > 0 && compressedObjectsText(compressed),
     withoutValue > 0 && l10n.t('Not searched, because no file has their values: {0}.', keysText(withoutValue)),
     skipped > 0 &&
       l10n.t('Not searched, because it takes too long: {0}, such as {1}.', keysText(skipped), names(skippedKeys)),

@@ -27,6 +27,8 @@ export interface OpenedState {
   readonly value: Uint8Array;
   /** Absent if the value is not encrypted. */
   readonly protection: Protection | undefined;
+  /** True if it is stored as a compressed object, also inside its encryption. */
+  readonly isCompressed: boolean;
   /** Unpacked, if it is the value of an application. Its format is `encrypted` if it could not be decrypted. */
   readonly decoded: DecodedValue;
 }

@@ -6,9 +6,9 @@ import { isUsualStorageVersion } from '#core/inspection/storageVersions';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { decodeValue } from '#core/kubernetes/decodeValue';
+import { findResourceDirectory } from '#core/kubernetes/registryObjects';
 import { namesOf } from '#report/keyInput';
 import { shortened } from '#report/messageText';
-import { findResourceDirectory } from '../encryption/shared/encryptionInUse';
 import { type Hazard, unlessDenied } from './hazard';
 
 /** Objects of one built-in resource with the same unusual apiVersion. */

@@ -18,6 +18,7 @@ import type { ReturningObject } from '#core/writes/returningObject';
 import { isReadByApiServer } from '#core/writes/runningApiServers';
 import { namesOf, quoted } from '#report/keyInput';
 import { lacksVersion, readDefinition } from './clusterObjects';
+import { CompressionHazards } from './compressionHazards';
 import { EncryptionHazards } from './encryptionHazards';
 import { type Hazard, type HazardTarget, unlessDenied } from './hazard';
 import { LossHazards } from './lossHazards';
@@ -47,7 +48,6 @@ export class WriteHazards {
   private readonly definitions = new Map<string, JsonObject>();
   private readonly losingVersions: Uint8Array[] = [];
   private readonly undecodable: Uint8Array[] = [];
-  private readonly compressed: Uint8Array[] = [];
   private readonly services: ReturningObject<readonly ServiceAddress[]>[] = [];
   private readonly children = new Map<
     string,
@@ -60,10 +60,12 @@ export class WriteHazards {
   private readonly encryption: EncryptionHazards | undefined;
   private readonly builtInVersions: VersionHazards;
   private readonly losses: LossHazards;
+  private readonly compression: CompressionHazards;
 
   constructor(private readonly target: HazardTarget) {
     this.encryption = target.origin === 'draft' ? undefined : new EncryptionHazards(target);
     this.losses = new LossHazards(target);
+    this.compression = new CompressionHazards(target);
     this.builtInVersions = new VersionHazards(
       target.reader,
       async (key, value) => (await target.open(key, value)).plaintext,
@@ -78,6 +80,7 @@ export class WriteHazards {
     const found = await Promise.all([
       this.encryption?.find(options) ?? [],
       this.losses.find(options),
+      this.compression.find(options),
       this.checkVersions(),
       this.builtInVersions.find(options),
       this.checkDecoding(options),
@@ -86,13 +89,7 @@ export class WriteHazards {
     ]);
     const { unfinished: keys } = this;
     const finalizers: Hazard = { code: 'lastFinalizer', isBlocking: false, keys, sentence: lastFinalizerText(keys) };
-    const compressed: Hazard = {
-      code: 'compressed',
-      isBlocking: false,
-      keys: this.compressed,
-      sentence: compressedText(this.compressed),
-    };
-    return [...found.flat(), compressed, finalizers].filter(hazard => hazard.keys.length > 0).map(toRemark);
+    return [...found.flat(), finalizers].filter(hazard => hazard.keys.length > 0).map(toRemark);
   }
 
   async add(write: OpenedWrite): Promise<void> {
@@ -104,7 +101,7 @@ export class WriteHazards {
       this.undecodable.push(key);
       return;
     }
-    const isObject = isLocked || decoded.format === 'kubernetes-compressed' || isKubernetesObject(decoded);
+    const isObject = isLocked || isKubernetesObject(decoded);
     const place = isObject ? placeOfStoredKey(key, etcdPrefixes) : undefined;
     if (!place) {
       return;
@@ -119,9 +116,8 @@ export class WriteHazards {
         key,
       );
     }
-    if (decoded.format === 'kubernetes-compressed') {
-      this.compressed.push(key);
-    } else if (!isLocked) {
+    this.compression.add(write);
+    if (!isLocked) {
       await this.addObject(write, place);
     }
   }
@@ -282,13 +278,6 @@ function toRemark({ code, isBlocking, keys, sentence }: Hazard): Remark {
   const objection = code === 'undecodable' ? code : 'refused';
   const path = [hazardFields[code] ?? 'metadata'];
   return { level: isBlocking ? objection : 'warning', code, keys, path, sentence, isHazard: true };
-}
-
-function compressedText(keys: readonly Uint8Array[]): string {
-  return l10n.t(
-    'An API server has compressed {0}. etcdscope cannot read that format yet, so it copies the bytes without checking them. Only an API server that supports compressed storage can read them.',
-    namesOf(keys),
-  );
 }
 
 function lastFinalizerText(keys: readonly Uint8Array[]): string {

@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { emptyBytes } from '#core/base/bytes';
 import { formatLeaseId } from '#core/base/keyValue';
 import type { WatchEvent } from '#core/etcd/watchKeys';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { concealAsText } from '#core/kubernetes/concealValue';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
 import { writeCompactJson } from '#core/kubernetes/json';
@@ -92,7 +93,7 @@ async function readValue(
 ): Promise<WrittenValue> {
   const plaintext = await readPlaintext({ key, value: stored }, context);
   if (!includesSecrets) {
-    const { text, hasHiddenParts } = concealAsText(key, plaintext, etcdPrefixes, plaintext !== stored);
+    const { text, hasHiddenParts } = concealAsText(key, plaintext, etcdPrefixes, isEncryptedAtRest(stored));
     return { value: text, ...(hasHiddenParts && { hasHiddenParts }) };
   }
   const decoded = decodeContent(key, plaintext, etcdPrefixes);

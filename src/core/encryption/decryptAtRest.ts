@@ -3,6 +3,7 @@
 import { EtcdscopeError, throwIfAborted } from '../base/errors';
 import type { AtRestNames } from '../kubernetes/atRestLabel';
 import { isEncryptedAtRest, looksLikeStoredObject, readAtRestNames } from '../kubernetes/atRestLabel';
+import { decompressObject, isCompressedObject } from '../kubernetes/compressedStorage';
 import type { EnvelopeProblem } from './atRestEnvelope';
 import type { EncryptionConfiguration, GroupResource } from './encryptionConfiguration';
 import { groupResourceFrom, resourceOfKey } from './encryptionConfiguration';
@@ -23,7 +24,9 @@ export interface DecryptOptions {
 }
 
 export interface DecryptedValue {
+  /** Unpacked, if the API server has compressed it before it encrypted it. */
   readonly plaintext: Uint8Array;
+  readonly isCompressed: boolean;
   /** `identity` for a value that is not encrypted. */
   readonly provider: string;
   readonly version: string;
@@ -82,7 +85,8 @@ export async function decryptAtRest(
   const isStale = !candidates.includes(candidate) || !candidate.isFirst;
   const { writesPlain } = own;
   return {
-    plaintext,
+    plaintext: decompressObject(plaintext),
+    isCompressed: isCompressedObject(plaintext),
     provider,
     version,
     keyName,
@@ -112,7 +116,8 @@ function openLocally(
 
 function plainValue(value: Uint8Array, { writesPlain }: ResourceKeys): DecryptedValue {
   return {
-    plaintext: value,
+    plaintext: decompressObject(value),
+    isCompressed: isCompressedObject(value),
     provider: 'identity',
     version: '',
     keyName: '',

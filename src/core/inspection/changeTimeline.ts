@@ -307,7 +307,7 @@ export interface ChangeTimeline extends ReadWrites {
   readonly omitsEarlierProblem: boolean;
   /** Set if there were too many objects or warnings to check each of them. */
   readonly hasUnchecked?: true;
-  /** Set if a built-in object that can be unhealthy is encrypted, compressed or corrupted. */
+  /** Set if a built-in object that can be unhealthy is encrypted or corrupted. */
   readonly hasUnreadable?: true;
 }
 

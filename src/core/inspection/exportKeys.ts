@@ -6,6 +6,7 @@ import { keyRecord, type LeaseTime } from '../keyspace/keyRecord';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
+import { decompressObject } from '../kubernetes/compressedStorage';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import { renderEntryInThread } from '../kubernetes/textThread';
 import type { InspectionReadOptions } from './inspect';
@@ -120,7 +121,8 @@ async function readDocument(
   etcdPrefixes: EtcdPrefixes,
   { decrypt, onDocument }: ExportOptions,
 ): Promise<string> {
-  const plaintext = isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined;
-  onDocument?.(keyValue.key, plaintext ?? keyValue.value);
-  return renderEntryInThread(keyText(keyValue.key), plaintext ?? keyValue.value, etcdPrefixes);
+  const { key, value } = keyValue;
+  const plaintext = isEncryptedAtRest(value) ? ((await decrypt?.(keyValue)) ?? value) : decompressObject(value);
+  onDocument?.(key, plaintext);
+  return renderEntryInThread(keyText(key), plaintext, etcdPrefixes);
 }

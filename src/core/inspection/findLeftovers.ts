@@ -81,7 +81,6 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
       count: encrypted.reduce((sum, { count }) => sum + count, 0),
       keys: encrypted.flatMap(({ keys }) => keys),
     },
-    compressed: results.reduce((sum, { compressed }) => sum + compressed, 0),
     isEachChecked: results.every(({ isEachChecked }) => isEachChecked),
   };
 }

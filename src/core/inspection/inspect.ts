@@ -8,6 +8,7 @@ import { isIncompleteAt } from '../keyspace/keyspaceReader';
 import type { ValuesPage, WalkValuesOptions } from '../keyspace/walkValues';
 import { splitValuesPage, walkValues } from '../keyspace/walkValues';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
+import { decompressObject } from '../kubernetes/compressedStorage';
 import type { ValueWork } from './valueMapper';
 import { mapValuePages } from './valueMapper';
 
@@ -16,7 +17,8 @@ export interface Collector {
   /**
    * Called for each key, in key order unless {@link takesAnyOrder}.
    * @param keyValue as it is stored. Its value is valid only during the call, because it shares the memory of its page.
-   * @param plaintext the value; undefined if it is encrypted at rest and could not be decrypted.
+   * @param plaintext the value, unpacked if an API server has compressed it; undefined if it is encrypted at rest and
+   * could not be decrypted.
    */
   add(keyValue: KeyValue, plaintext: Uint8Array | undefined): void;
   /** True if the keys can come in any order, which is much faster for a snapshot file. */
@@ -41,7 +43,7 @@ export interface InspectionReadOptions extends CallOptions {
   readonly prefixes?: readonly Uint8Array[];
   /** Defaults to the current revision, which is then used for the whole read. */
   readonly revision?: bigint;
-  /** Returns the plaintext of a value that is encrypted at rest; undefined if it cannot be decrypted. */
+  /** Returns the unpacked plaintext of a value that is encrypted at rest; undefined if it cannot be decrypted. */
   readonly decrypt?: (keyValue: Pick<KeyValue, 'key' | 'value'>) => Promise<Uint8Array | undefined>;
   /** Called after each page of keys. */
   readonly onProgress?: (progress: InspectionProgress) => void;
@@ -123,7 +125,7 @@ export function withPlaintext<Result>(
 ): ValueWork<Result>['summarize'] {
   return keyValue => {
     if (!isEncryptedAtRest(keyValue.value)) {
-      return use(keyValue, keyValue.value);
+      return use(keyValue, decompressObject(keyValue.value));
     }
     return decrypt ? decrypt(keyValue).then(plaintext => use(keyValue, plaintext)) : use(keyValue, undefined);
   };

@@ -85,8 +85,6 @@ export interface LeftoverReport extends Inspection {
   readonly terminating: readonly TerminatingNamespace[];
   /** Objects that could not be checked, because they are encrypted at rest with an unknown key. */
   readonly encrypted: FoundObjects;
-  /** The number of objects that could not be checked, because the API server has compressed them. */
-  readonly compressed: number;
   /** False if there were too many objects to check each of them. */
   readonly isEachChecked: boolean;
 }

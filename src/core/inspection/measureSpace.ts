@@ -10,6 +10,7 @@ import { delimitersFrom } from '../keyspace/delimiters';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { readerAtRevision } from '../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
+import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { decodeValue } from '../kubernetes/decodeValue';
 import { managedFieldsBytes } from '../kubernetes/managedFieldsBytes';
 import { hasEnvelope, readerInsideEnvelope } from '../kubernetes/objectEnvelope';
@@ -147,7 +148,10 @@ class SpaceCollector implements SummaryCollector {
   }
 
   summarize({ value, version }: KeyValue, plaintext: Uint8Array | undefined): ValueSummary {
-    return { numbers: [value.length, Number(version), plaintext ? managedFieldsSize(plaintext) : 0], text: '' };
+    // The fields of a compressed object have no sizes of their own, so each gets its share of the stored bytes.
+    const share = plaintext?.length && isCompressedObject(value) ? value.length / plaintext.length : 1;
+    const managedFields = plaintext ? Math.round(managedFieldsSize(plaintext) * share) : 0;
+    return { numbers: [value.length, Number(version), managedFields], text: '' };
   }
 
   add(key: Uint8Array, { numbers }: ValueSummary): void {

@@ -6,7 +6,6 @@ import { visibleText } from '../base/visibleText';
 import { keyText } from '../keyspace/keyText';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
 import { ageTable, decodeForTable, findBuiltInTable, summarizeRow } from '../kubernetes/builtInTables';
-import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { concealValue } from '../kubernetes/concealValue';
 import { readCustomTable } from '../kubernetes/customTable';
 import type { DecodedValue } from '../kubernetes/decodedValue';
@@ -33,8 +32,6 @@ export interface ObjectCells {
   readonly cells: readonly Cell[];
   /** If the object is unreadable, its first cell says so. */
   readonly health: ObjectHealth | 'unreadable';
-  /** Set if it is unreadable only for etcdscope, because the API server has compressed it. */
-  readonly isCompressed?: true;
   /**
    * For `matchesSelector`. They are hostile text. Undefined if the object is unreadable, or if they were not requested.
    */
@@ -120,9 +117,6 @@ export function createCellMaker(settings: CellSettings): CellMaker {
       const name = path.slice(slash + 1);
       if (value === undefined) {
         return markUnreadable(layout, namespace, name, '<unreadable>');
-      }
-      if (isCompressedObject(value)) {
-        return { ...markUnreadable(layout, namespace, name, '<compressed>'), isCompressed: true };
       }
       // A definition can name any field as a column.
       const needsConcealing = hidesFields && !settings.isConcealed && !isEncryptedAtRest(value);

@@ -44,7 +44,7 @@ export class RawFilter {
         : [];
   }
 
-  /** Returns false if the value cannot match. */
+  /** Returns false if the value cannot match. A compressed object passes, so unpack it first. */
   mayMatch(value: Uint8Array): boolean {
     if (this.word === undefined && hasEnvelope(value)) {
       return true;

@@ -1,10 +1,11 @@
 /** Searches the values of a keyspace. */
 
 import { bytesFromText, indexOfBytes } from '../base/bytes';
+import { yieldIfDue } from '../base/eventLoop';
 import type { KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
-import { isCompressedObject } from '../kubernetes/compressedStorage';
+import { decompressObject } from '../kubernetes/compressedStorage';
 import type { MessageTypeOf } from '../kubernetes/messageType';
 import { describeRegistryKey } from '../kubernetes/registryPath';
 import { isSecretByName } from '../kubernetes/secretObjects';
@@ -32,8 +33,6 @@ export interface FoundValue {
 export interface SearchValuesProgress extends InspectionProgress {
   /** The number of values that were not searched, because they are encrypted at rest and could not be decrypted. */
   readonly locked: number;
-  /** The number of objects that were not searched, because the API server has compressed them. */
-  readonly compressed: number;
   /** The number of values that were not searched, because this would take too much time or memory. */
   readonly skipped: number;
   /** The first keys of these values. */
@@ -84,29 +83,25 @@ export async function* searchValues(
   const skipped = new UnsearchedKeys();
   const notText = new UnsearchedKeys();
   let locked = 0;
-  let compressed = 0;
   const pages = readPages(reader, { ...readOptions, takesAnyOrder: true, freesValues: true });
   for await (const { keyValues, walked, total, withoutValue, moves } of pages) {
     onPage?.(keyValues);
-    const { candidates, lockedInPage, compressedInPage } = await selectCandidates(reader, keyValues, filter, {
-      decrypt: options.decrypt,
-      messageTypeOf,
-    });
-    locked += lockedInPage;
-    compressed += compressedInPage;
-    const results = await matchInThread(
-      candidates.map(({ searched }) => searched),
-      query,
-    );
-    for (const [index, candidate] of candidates.entries()) {
-      const found = results[index];
-      if (!found) {
-        skipped.add(candidate.keyValue.key);
-      } else if (found.isNotText || (candidate.mayHideMatch && found.count === 0)) {
-        notText.add(candidate.keyValue.key);
-      } else if (found.count > 0) {
-        const match = describeMatch(reader, candidate, found);
-        yield withValues && match.lines.length > 0 ? { ...match, value: candidate.keyValue.value.slice() } : match;
+    const selection = { decrypt: options.decrypt, messageTypeOf, onLocked: () => locked++ };
+    for await (const candidates of selectCandidates(reader, keyValues, filter, selection)) {
+      const results = await matchInThread(
+        candidates.map(({ searched }) => searched),
+        query,
+      );
+      for (const [index, candidate] of candidates.entries()) {
+        const found = results[index];
+        if (!found) {
+          skipped.add(candidate.keyValue.key);
+        } else if (found.isNotText || (candidate.mayHideMatch && found.count === 0)) {
+          notText.add(candidate.keyValue.key);
+        } else if (found.count > 0) {
+          const match = describeMatch(reader, candidate, found);
+          yield withValues && match.lines.length > 0 ? { ...match, value: candidate.keyValue.value.slice() } : match;
+        }
       }
     }
     onProgress?.({
@@ -115,7 +110,6 @@ export async function* searchValues(
       withoutValue,
       ...(moves > 0 && { hasMoved: true }),
       locked,
-      compressed,
       skipped: skipped.count,
       skippedKeys: skipped.first,
       notText: notText.count,
@@ -126,7 +120,7 @@ export async function* searchValues(
 
 interface Candidate {
   readonly keyValue: KeyValue;
-  /** The decrypted value, or the text of a protobuf message. */
+  /** The decrypted and unpacked value, or the text of a protobuf message. */
   readonly searched: Uint8Array;
   /** True for a message whose type lacks a field, which can have a match. */
   readonly mayHideMatch: boolean;
@@ -134,44 +128,46 @@ interface Candidate {
   readonly isSecret: boolean;
 }
 
-/** Returns the values of a page that can match, and the numbers of those that are still encrypted or compressed. */
-async function selectCandidates(
+/** The compressed objects of a page can have a thousand times its size, so they are searched in parts of this many bytes. */
+const maxUnpackedBytes = 1024 * 1024;
+
+/** Yields the values of a page that can match. */
+async function* selectCandidates(
   reader: KeyspaceReader,
   keyValues: readonly KeyValue[],
   filter: RawFilter,
-  { decrypt, messageTypeOf }: Pick<SearchValuesOptions, 'decrypt' | 'messageTypeOf'>,
-): Promise<{
-  readonly candidates: readonly Candidate[];
-  readonly lockedInPage: number;
-  readonly compressedInPage: number;
-}> {
-  const candidates: Candidate[] = [];
-  let lockedInPage = 0;
-  let compressedInPage = 0;
+  { decrypt, messageTypeOf, onLocked }: Pick<SearchValuesOptions, 'decrypt' | 'messageTypeOf'> & { onLocked(): void },
+): AsyncGenerator<readonly Candidate[], void, undefined> {
+  let candidates: Candidate[] = [];
+  let unpackedBytes = 0;
   for (const keyValue of keyValues) {
+    if (unpackedBytes > maxUnpackedBytes) {
+      yield candidates;
+      await yieldIfDue();
+      candidates = [];
+      unpackedBytes = 0;
+    }
     const { key, value } = keyValue;
-    const plaintext = isEncryptedAtRest(value) ? await decrypt?.(keyValue) : value;
+    const isEncrypted = isEncryptedAtRest(value);
+    const plaintext = isEncrypted ? await decrypt?.(keyValue) : decompressObject(value);
     // The data of Secrets is base64 in documents, and plaintext in the store.
     const hasSecretPath = indexOfBytes(key, secrets) >= 0;
     const isSecret = hasSecretPath && describeRegistryKey(key, reader.etcdPrefixes)?.what === 'secret';
     if (plaintext === undefined) {
-      lockedInPage++;
+      onLocked();
       continue;
     }
-    if (isCompressedObject(plaintext)) {
-      compressedInPage++;
-      continue;
-    }
+    unpackedBytes += plaintext.length - value.length;
     const type = messageTypeOf?.(key);
     const message = type && (await textOfMessageInThread(plaintext, type));
     const searched = message ? bytesFromText(message.text) : plaintext;
     const mayHideMatch = message?.lostField !== undefined && filter.mayMatch(plaintext);
     // In an unknown layout, only its value shows that a key is that of a Secret.
     if (hasSecretPath || mayHideMatch || filter.mayMatch(searched)) {
-      candidates.push({ keyValue, searched, mayHideMatch, isSecret: isSecret || plaintext !== value });
+      candidates.push({ keyValue, searched, mayHideMatch, isSecret: isSecret || isEncrypted });
     }
   }
-  return { candidates, lockedInPage, compressedInPage };
+  yield candidates;
 }
 
 function describeMatch(

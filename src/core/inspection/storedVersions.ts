@@ -3,7 +3,6 @@
 import { BoundedMap, groupBy } from '../base/collections';
 import type { KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { decodeValue } from '../kubernetes/decodeValue';
 import type { JsonObject } from '../kubernetes/json';
 import { listAt, objectAt, objectsAt } from '../kubernetes/json';
@@ -55,8 +54,6 @@ export interface StoredVersions extends Inspection {
   readonly release: string;
   /** By name. */
   readonly resources: readonly StoredResource[];
-  /** The number of objects whose version is unknown because the API server has compressed them. */
-  readonly compressed: number;
   /** Only those that need attention. */
   readonly customResources: readonly CustomResourceVersions[];
   /** Set if some custom resources were not compared with their definitions, which are too many or unreadable. */
@@ -132,7 +129,6 @@ const otherResources = 'other resources';
 /** The text of a summary, as JSON. Empty if the value has no readable type. */
 type ValueFacts = StoredType & { readonly definition?: Omit<Definition, 'key'> };
 const locked: ValueSummary = { numbers: [1], text: '' };
-const compressed: ValueSummary = { numbers: [2], text: '' };
 const withoutType: ValueSummary = { numbers: [0], text: '' };
 
 /** Counts objects by resource and API version. Keeps no values. */
@@ -141,7 +137,6 @@ class VersionCollector implements SummaryCollector {
   private readonly resources = new BoundedMap<ResourceTally>(maxResources, newTally, otherResources);
 
   private readonly definitions: Definition[] = [];
-  private compressed = 0;
   private hasSkippedDefinition = false;
   /** Neighbors nearly always have the same directory and the same type. */
   private lastDirectory: Directory | undefined;
@@ -151,9 +146,6 @@ class VersionCollector implements SummaryCollector {
   constructor(private readonly etcdPrefixes: EtcdPrefixes) {}
 
   summarize({ key }: KeyValue, plaintext: Uint8Array | undefined): ValueSummary {
-    if (plaintext && isCompressedObject(plaintext)) {
-      return compressed;
-    }
     const type = plaintext && storedType(plaintext);
     if (!plaintext || !type) {
       return plaintext ? withoutType : locked;
@@ -179,11 +171,9 @@ class VersionCollector implements SummaryCollector {
       const facts: ValueFacts | undefined = text === '' ? undefined : JSON.parse(text);
       this.lastFacts = { text, facts, id: facts && idOf(facts) };
     }
-    const isCompressed = numbers[0] === compressed.numbers[0];
-    const isUnread = isCompressed || numbers[0] === locked.numbers[0];
+    const isUnread = numbers[0] === locked.numbers[0];
     const type: ValueFacts | undefined = isUnread ? typeByKey(described) : this.lastFacts.facts;
     if (type === undefined) {
-      this.compressed += isCompressed ? 1 : 0;
       unknown.add(key);
       return;
     }
@@ -228,7 +218,7 @@ class VersionCollector implements SummaryCollector {
   result(
     release: number,
     inspection: Inspection,
-  ): Pick<StoredVersions, 'resources' | 'compressed' | 'customResources' | 'hasUncompared'> {
+  ): Pick<StoredVersions, 'resources' | 'customResources' | 'hasUncompared'> {
     const tallies = [...this.resources.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     const resources = tallies.map(({ name, versions, unknown }) => ({
       resource: name,
@@ -244,7 +234,6 @@ class VersionCollector implements SummaryCollector {
     const isComplete = inspection.isAtOneRevision && !inspection.isIncomplete && !byName.has(otherResources);
     return {
       resources,
-      compressed: this.compressed,
       ...((this.hasSkippedDefinition || byName.has(otherResources)) && { hasUncompared: true }),
       customResources: [...definitions]
         .map(([resource, own]) => comparedWith(own, { resource, stored: byName.get(resource), isComplete }))

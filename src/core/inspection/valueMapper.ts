@@ -10,6 +10,7 @@ import { usableProcessors } from '../base/processors';
 import type { ValuesPage } from '../keyspace/walkValues';
 import { maxBytesOfTurn } from '../keyspace/walkValues';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
+import { declaredSize } from '../kubernetes/compressedStorage';
 import { packedSize } from './internal/threads/packedValues';
 import { findWorkerFile, maxBatchBytes, ValueThread } from './internal/threads/valueThread';
 import type { TaskOrder } from './valueTask';
@@ -139,8 +140,9 @@ class ValueMapper<Result> {
       const result = this.work.summarize(stored);
       // Most results are ready, and an `await` takes as long as the work on a small value.
       results.push(result instanceof Promise ? await result : result);
-      bytes += packedSize(stored);
-      if (bytes >= maxBytesOfTurn) {
+      bytes += stored.key.length + declaredSize(stored.value);
+      // The size of a compressed object is unknown while it is encrypted.
+      if (bytes >= maxBytesOfTurn || result instanceof Promise) {
         bytes = 0;
         await yieldIfDue();
       }

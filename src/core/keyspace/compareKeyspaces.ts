@@ -119,6 +119,8 @@ export interface CompareOptions extends CallOptions {
   readonly everyValue?: boolean;
   /** Also finds keys with the same value that have a lease on only one side. */
   readonly comparesLeases?: boolean;
+  /** Defaults to a comparison of their bytes. */
+  readonly areSameValues?: (left: Uint8Array, right: Uint8Array) => boolean;
   /** Finds only the keys that exist on one side, and reads no values. */
   readonly keysOnly?: boolean;
   /**
@@ -217,7 +219,7 @@ class Comparison {
     private readonly prefix: Uint8Array,
     private readonly options: CompareOptions,
   ) {
-    this.values = new ValueComparison(left, right, options.comparesLeases ?? false);
+    this.values = new ValueComparison(left, right, options);
     this.total = left.count + right.count;
     this.basis = options.everyValue ? 'values' : 'revisions';
   }
@@ -322,7 +324,7 @@ class Comparison {
     if (left.isValueMissing || right.isValueMissing) {
       return left.modRevision === right.modRevision ? 'none' : 'value';
     }
-    return compareStates(left, right, this.options.comparesLeases ?? false);
+    return compareStates(left, right, this.options);
   }
 
   /** Yields the keys of both sides in order, as pairs. */

@@ -1,7 +1,6 @@
 /** The label of a value that is encrypted at rest. */
 
 import { bytesFromText, latin1FromBytes, textFromBytes } from '../base/bytes';
-import { compressedPrefix } from './compressedStorage';
 import { WireReader } from './wireReader';
 
 /**
@@ -9,6 +8,9 @@ import { WireReader } from './wireReader';
  * (k8s.io/apiserver, encrypt/identity).
  */
 export const atRestPrefix = bytesFromText('k8s:enc:');
+
+/** The first bytes of a compressed object, inside any encryption. See `compressedStorage.ts`. */
+export const compressedPrefix = bytesFromText('\0k8s');
 
 const colon = 0x3a;
 const equalsSign = 0x3d;
@@ -86,7 +88,7 @@ function colonAfter(bytes: Uint8Array, start: number, end: number): number {
  * Returns true if the value can be read without a key: it has no label of an encrypted value, or at least part of what
  * follows the label is not ciphertext. Half of the bytes of a ciphertext are 0x80 or above, but hardly any bytes of
  * text or of Kubernetes' protobuf encoding. Of 64 random bytes, six or fewer are 0x80 or above in one of 10^11 values.
- * Compressed text passes for ciphertext: only the key can tell them apart.
+ * Compressed text passes for ciphertext, unless it begins with the frame of an API server.
  *
  * @param start offset of the value within the bytes.
  */
@@ -104,6 +106,9 @@ export function isReadableAtRest(bytes: Uint8Array, start = 0, end = bytes.lengt
     return true;
   }
   const [from, to] = ciphertextIn(bytes, names, body, end);
+  if (hasPrefixAt(bytes, from, to, compressedPrefix)) {
+    return true;
+  }
   return (isTextAtEnd(bytes, from, to) || hasTextRun(bytes, from, to)) && !isForeignText(bytes, names, from, to);
 }
 

@@ -4,8 +4,8 @@
  */
 
 import { bytesFromText, concatBytes } from '../base/bytes';
-import { readAtRestNames } from './atRestLabel';
-import { compressedPrefix, isCompressedObject } from './compressedStorage';
+import { compressedPrefix, readAtRestNames } from './atRestLabel';
+import { decompressObject, isCompressedObject } from './compressedStorage';
 import { decodeValue } from './decodeValue';
 import { type ConcealOptions, hasDuplicateNames, hasLostKind, Judge } from './internal/secrets/judge';
 import { writeCompactJson } from './json';
@@ -23,16 +23,17 @@ const defaultMaxSize = 1.5 * 1024 * 1024;
  * Returns a value in which each secret is replaced: the data and annotations of Secrets, `last-applied-configuration`,
  * fields, variables and keys whose names indicate a secret, texts that contain one (also in base64, compressed or as
  * JSON), their copies, and all bytes that are not text. Objects come back as JSON, unless nothing in them is hidden.
- * YAML, TOML and properties keep their layout. An encrypted value keeps only its label, and a compressed object only
- * its prefix. Never throws.
+ * YAML, TOML and properties keep their layout. An encrypted value keeps only its label, and a compressed object that
+ * cannot be unpacked only its prefix. Never throws.
  */
 export function concealValue(
   key: Uint8Array,
-  value: Uint8Array,
+  plaintext: Uint8Array,
   etcdPrefixes: EtcdPrefixes,
   options: ConcealOptions,
 ): Uint8Array {
   const { maxSize = defaultMaxSize } = options;
+  const value = decompressObject(plaintext);
   const hidden = () => bytesFromText(options.replacement(value));
   const label = readAtRestNames(value);
   if (label) {

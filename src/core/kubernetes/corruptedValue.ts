@@ -1,6 +1,7 @@
 /** Finds out whether a value is corrupted, and where. */
 
 import { isReadableAtRest } from './atRestLabel';
+import { decompressObject, isCompressedObject } from './compressedStorage';
 import type { DecodedValue } from './decodedValue';
 import { corruptionProblems } from './decodingProblem';
 import { isResourceName } from './registryObjects';
@@ -10,7 +11,7 @@ import { hasWholeFields } from './wireReader';
 
 /**
  * Returns the offset at which a value cannot be decoded as an object; undefined if it can, or if the value is
- * encrypted or compressed. A value with the label of an encrypted value but readable content is corrupted as well. Only
+ * encrypted. A value with the label of an encrypted value but readable content is corrupted as well. Only
  * an API server proves whether it can read a value, so texts about such values name the command that shows it before
  * they recommend any change.
  *
@@ -19,9 +20,6 @@ import { hasWholeFields } from './wireReader';
 export function corruptedAt({ format, apiVersion, kind, problem, value }: DecodedValue): number | undefined {
   if (format === 'encrypted') {
     return isReadableAtRest(value) ? 0 : undefined;
-  }
-  if (format === 'kubernetes-compressed') {
-    return undefined;
   }
   if (problem) {
     return corruptionProblems.has(problem.code) ? problem.offset : undefined;
@@ -42,7 +40,7 @@ export function corruptedObjectAt(described: RegistryKey | undefined, decoded: D
 
 /** Returns true for a value that is no object, and does not look like a damaged one. */
 export function isNonKubernetesValue({ kind, problem, format }: DecodedValue): boolean {
-  return kind === undefined && !problem && format !== 'encrypted' && format !== 'kubernetes-compressed';
+  return kind === undefined && !problem && format !== 'encrypted';
 }
 
 const openingBrace = 0x7b;
@@ -55,7 +53,11 @@ const magicBytes = 4;
  * Returns true if a plaintext value is truncated or is not an object. This is a quick check without decoding, for the
  * many values of an audit. It misses corruption in the middle of an object.
  */
-export function looksCutOff(value: Uint8Array): boolean {
+export function looksCutOff(plaintext: Uint8Array): boolean {
+  const value = decompressObject(plaintext);
+  if (isCompressedObject(value)) {
+    return true;
+  }
   if (value[0] === openingBrace) {
     return value.at(value.at(-1) === lineFeed ? -2 : -1) !== closingBrace;
   }

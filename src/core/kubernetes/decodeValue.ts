@@ -2,7 +2,7 @@
 
 import { startsWithBytes, textFromBytes } from '../base/bytes';
 import { isEncryptedAtRest, readAtRestNames } from './atRestLabel';
-import { isCompressedObject } from './compressedStorage';
+import { decompressObject, isCompressedObject, readFrame } from './compressedStorage';
 import type { DecodedValue } from './decodedValue';
 import { problemOf } from './decodingProblem';
 import { FieldSelection } from './fieldSelection';
@@ -33,14 +33,17 @@ const controlCharacters = /[^\P{Cc}\t\n\r\u0085]/u;
 const lowControlCharacters = /[^\P{Cc}\t\n\r\u007f-\u009f]/u;
 
 /**
- * Detects the format of a value and decodes the object in it. Never throws: `problem` contains what is wrong with the
- * value.
+ * Detects the format of a value and decodes the object in it, also if an API server has compressed it. Never throws:
+ * `problem` contains what is wrong with the value.
  *
- * @param _key the value's key. The format is detected from the bytes alone; decryption will need the key.
+ * @param key the value's key. The format is detected from the bytes alone; decryption will need the key.
  */
-export function decodeValue(_key: Uint8Array, value: Uint8Array): DecodedValue {
+export function decodeValue(key: Uint8Array, value: Uint8Array): DecodedValue {
   if (isCompressedObject(value)) {
-    return { format: 'kubernetes-compressed', value };
+    const content = readFrame(value);
+    return content instanceof Uint8Array
+      ? decodeValue(key, content)
+      : { format: 'kubernetes-compressed', value, problem: content };
   }
   if (value.length > maxDecoded) {
     return { format: 'binary', value, problem: { code: 'tooLarge', offset: maxDecoded } };
@@ -63,7 +66,8 @@ export function decodeValue(_key: Uint8Array, value: Uint8Array): DecodedValue {
  * Returns the metadata of a Kubernetes object without its managedFields, much faster than a full decode. Undefined if
  * the value has no readable metadata.
  */
-export function decodeValueMetadata(value: Uint8Array): JsonObject | undefined {
+export function decodeValueMetadata(plaintext: Uint8Array): JsonObject | undefined {
+  const value = decompressObject(plaintext);
   try {
     if (hasEnvelope(value)) {
       return decodeMetadata(readerInsideEnvelope(value));
@@ -80,7 +84,8 @@ export function decodeValueMetadata(value: Uint8Array): JsonObject | undefined {
  * back.
  * @param check Also checks the fields that it skips. A value with a problem is then decoded completely.
  */
-export function decodePartly(value: Uint8Array, fields: FieldSelection, check?: DecodingCheck): DecodedValue {
+export function decodePartly(plaintext: Uint8Array, fields: FieldSelection, check?: DecodingCheck): DecodedValue {
+  const value = decompressObject(plaintext);
   return value.length <= maxDecoded && hasEnvelope(value)
     ? decodeEnveloped(value, fields, check)
     : decodeValue(value, value);

@@ -28,7 +28,7 @@ export function layersText(layers: readonly LayerKind[]): string {
 export type ValueFormat =
   /** A Kubernetes object in its protobuf envelope, `k8s\0`. */
   | 'kubernetes-protobuf'
-  /** A Kubernetes object that its API server has compressed, `\0k8s`. It is not decoded, and is not corrupted. */
+  /** A compressed Kubernetes object, `\0k8s`, that cannot be unpacked. All others have the format of their content. */
   | 'kubernetes-compressed'
   /** JSON text: custom resources, and any other valid JSON that begins with `{` or `[`. */
   | 'json'
@@ -72,7 +72,7 @@ export interface DecodedValue {
   readonly structure?: readonly WireField[];
   /** The position of the object's message in the value. */
   readonly envelope?: Envelope;
-  /** The stored bytes, or what they contain if there are `layers`. */
+  /** The stored bytes, or what they contain if there are `layers` or if an API server has compressed them. */
   readonly value: Uint8Array;
   /** What the stored bytes are packed in, from the outside in. Only `decodeContent` unpacks them. */
   readonly layers?: readonly LayerKind[];

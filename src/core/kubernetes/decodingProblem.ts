@@ -23,6 +23,12 @@ export type ProblemCode =
   | 'badCbor'
   /** A Kubernetes envelope without a required part. */
   | 'badEnvelope'
+  /** A compressed object whose bytes do not match its checksum. */
+  | 'badChecksum'
+  /** A compressed object with a correct checksum, but an invalid length, stream or content. */
+  | 'badCompression'
+  /** A compressed object with a correct checksum, but an algorithm that no API server up to 1.38 reads. */
+  | 'unknownCompression'
   /** Larger than the maximum size that is decoded. */
   | 'tooLarge';
 
@@ -35,6 +41,9 @@ export const corruptionProblems: ReadonlySet<ProblemCode> = new Set<ProblemCode>
   'badJson',
   'badCbor',
   'badEnvelope',
+  'badChecksum',
+  'badCompression',
+  'unknownCompression',
 ]);
 
 /** Why a value could not be decoded completely, and at which position. */

@@ -2,6 +2,7 @@
 
 import { bytesFromText, equalBytes } from '../base/bytes';
 import type { AtRestNames } from './atRestLabel';
+import { decompressObject } from './compressedStorage';
 import type { DecodedValue } from './decodedValue';
 import { decodeValue } from './decodeValue';
 import type { FieldChange } from './fieldChange';
@@ -95,10 +96,13 @@ const maxCompared = 256 * 1024;
  * and no values of keys and fields whose names indicate a secret.
  */
 export function describeChange(
-  { key, before, after }: ChangedValue,
+  changed: ChangedValue,
   etcdPrefixes: EtcdPrefixes,
   options: DescribeOptions = {},
 ): DescribedChange {
+  const { key } = changed;
+  const before = changed.before && decompressObject(changed.before);
+  const after = changed.after && decompressObject(changed.after);
   const decoded = { before: decodeBounded(key, before, etcdPrefixes), after: decodeBounded(key, after, etcdPrefixes) };
   const { apiVersion, kind } = decoded.after ?? decoded.before ?? {};
   const origin = writeOrigin({ ...decoded, isNew: before === undefined });

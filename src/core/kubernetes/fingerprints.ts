@@ -1,5 +1,6 @@
 /** Replaces secrets with fingerprints, so that an agent can compare values that it must not see. */
 import { createHmac } from 'node:crypto';
+import { decompressObject } from './compressedStorage';
 import type { ConcealedValue, Fingerprinting } from './concealValue';
 import { concealValue } from './concealValue';
 import { hasEnvelope } from './objectEnvelope';
@@ -14,10 +15,11 @@ export function fingerprint(secret: Uint8Array | string, fingerprintKey: Uint8Ar
 /** Like `concealValue`, with fingerprints, and without text that looks random. */
 export function concealFromAgent(
   key: Uint8Array,
-  value: Uint8Array,
+  plaintext: Uint8Array,
   etcdPrefixes: EtcdPrefixes,
   { fingerprintKey, ...options }: Fingerprinting,
 ): ConcealedValue {
+  const value = decompressObject(plaintext);
   const copies = new SecretCopies();
   let isReplaced = false;
   const replacement = (secret: Uint8Array) => {

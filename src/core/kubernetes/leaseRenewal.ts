@@ -1,4 +1,5 @@
 import { equalBytes } from '../base/bytes';
+import { decompressObject } from './compressedStorage';
 import { ProblemError } from './decodingProblem';
 import { readSpans } from './internal/encode/byteWriter';
 import { hasEnvelope, readEnvelope } from './objectEnvelope';
@@ -26,8 +27,8 @@ const ignoredOf = new Map<string, Ignored>([
  */
 export function isLeaseRenewal(before: Uint8Array, after: Uint8Array): boolean {
   try {
-    const earlier = lastingPart(before);
-    const later = lastingPart(after);
+    const earlier = lastingPart(decompressObject(before));
+    const later = lastingPart(decompressObject(after));
     return earlier !== undefined && later !== undefined && equalBytes(earlier, later);
   } catch (error) {
     if (error instanceof ProblemError) {

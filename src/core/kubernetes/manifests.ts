@@ -72,7 +72,6 @@ export interface Manifest {
 export type OmissionReason =
   | 'noObject'
   | 'encrypted'
-  | 'compressed'
   | 'damaged'
   | 'unknownKind'
   | 'made'
@@ -92,9 +91,6 @@ export function manifestOf(
 ): Manifest | Omission {
   if (format === 'encrypted') {
     return { omitted: 'encrypted' };
-  }
-  if (format === 'kubernetes-compressed') {
-    return { omitted: 'compressed' };
   }
   if (problem) {
     return { omitted: 'damaged' };

@@ -5,6 +5,7 @@
 
 import { getOrCreate } from '../base/collections';
 import { startsOfLines } from '../base/textLines';
+import { declaredSize } from './compressedStorage';
 import type { DecodedValue } from './decodedValue';
 import { type FileFormat, maxReadAtOnce, readConfigurationFile } from './internal/fields/configurationFile';
 import { hasLines } from './internal/lineChanges';
@@ -46,7 +47,8 @@ export function maskValue(key: Uint8Array, value: Uint8Array, etcdPrefixes: Etcd
   if (isSecretByName(key, etcdPrefixes, value)) {
     return { kind: 'secret' };
   }
-  const decoded = value.length > maxReadAtOnce ? undefined : decodeContent(key, value, etcdPrefixes, maxReadAtOnce);
+  const decoded =
+    declaredSize(value) > maxReadAtOnce ? undefined : decodeContent(key, value, etcdPrefixes, maxReadAtOnce);
   if (!decoded || isTooLargeToUnpack(decoded)) {
     return { kind: 'tooLarge' };
   }

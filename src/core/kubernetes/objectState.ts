@@ -1,5 +1,6 @@
 /** One revision of an object, decoded for the history of its fields. */
 
+import { declaredSize } from './compressedStorage';
 import { concealValue } from './concealValue';
 import type { DecodedValue } from './decodedValue';
 import type { JsonValue } from './json';
@@ -37,7 +38,8 @@ export function objectState(
   wasEncrypted: boolean,
   etcdPrefixes: EtcdPrefixes,
 ): ObjectState {
-  const decoded = plaintext.length > maxDecoded ? undefined : decodeContent(key, plaintext, etcdPrefixes, maxDecoded);
+  const decoded =
+    declaredSize(plaintext) > maxDecoded ? undefined : decodeContent(key, plaintext, etcdPrefixes, maxDecoded);
   const fields = decoded?.problem ? undefined : withoutMetadataField(decoded?.object, 'managedFields');
   let concealed: { readonly object: JsonValue | undefined } | undefined;
   const origin = writeOrigin({ after: decoded, isNew: false });

@@ -236,3 +236,13 @@ function ownRegistryOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): string | un
 export function prefixesOfBoth(...stores: readonly { readonly etcdPrefixes?: EtcdPrefixes }[]): Set<string> {
   return new Set(stores.flatMap(({ etcdPrefixes = registryPrefixes }) => [...etcdPrefixes]));
 }
+
+/** Returns the prefix of all objects of the resource of a key; undefined if the key is not that of an object. */
+export function findResourceDirectory(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Uint8Array | undefined {
+  const { namespace, name } = describeStoredKey(key, etcdPrefixes) ?? {};
+  if (name === undefined) {
+    return undefined;
+  }
+  const path = namespace === undefined ? name : `${namespace}/${name}`;
+  return key.subarray(0, key.length - Buffer.byteLength(path));
+}

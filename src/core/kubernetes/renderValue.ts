@@ -45,10 +45,7 @@ function shown(object: JsonValue, { hideManagedFields = false }: RenderOptions):
   return hideManagedFields ? withoutMetadataField(object, 'managedFields') : object;
 }
 
-function problemNotes({ format, problem, object, atRest }: DecodedValue): string[] {
-  if (format === 'kubernetes-compressed') {
-    return ['The API server has compressed this object, and etcdscope cannot read that format yet.'];
-  }
+function problemNotes({ problem, object, atRest }: DecodedValue): string[] {
   if (problem) {
     const part = object === undefined ? 'This value cannot be decoded' : 'A part of this value cannot be decoded';
     return [`${part}: ${problem.code} at byte ${problem.offset}.`];

@@ -22,10 +22,10 @@ export function isSecretByName(key: Uint8Array, etcdPrefixes: EtcdPrefixes, valu
   );
 }
 
-/** Protobuf and encrypted values begin with `k8s`, CBOR with its tag. JSON and YAML name their version. */
+/** Protobuf and encrypted values begin with `k8s`, compressed ones with `\0k8s`, CBOR with its tag. JSON and YAML name their version. */
 function isOfApiServer(value: Uint8Array): boolean {
   const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-  return /^(?:k8s[\0:]|\xd9\xd9\xf7)/.test(bytes.toString('latin1', 0, 4)) || bytes.includes('apiVersion');
+  return /^(?:k8s[\0:]|\0k8s|\xd9\xd9\xf7)/.test(bytes.toString('latin1', 0, 4)) || bytes.includes('apiVersion');
 }
 
 /**

@@ -5,6 +5,7 @@
 
 import { EtcdscopeError } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
+import { declaredSize, decompressObject } from './compressedStorage';
 import type { ConcealedValue, Fingerprinting } from './concealValue';
 import { hasSecret } from './concealValue';
 import type { DecodedValue } from './decodedValue';
@@ -151,7 +152,7 @@ export async function mergeTextInThread(
 
 /** Like `renderEntry`, but renders large values in a thread, and those that can unpack to large ones. */
 export async function renderEntryInThread(key: string, value: Uint8Array, etcdPrefixes: EtcdPrefixes): Promise<string> {
-  return value.length <= maxRenderedAtOnce && !isPacked(value)
+  return declaredSize(value) <= maxRenderedAtOnce && !isPacked(value)
     ? renderEntry(key, value, etcdPrefixes)
     : callThread('renderEntry', key, copied(value), etcdPrefixes);
 }
@@ -319,8 +320,9 @@ export async function hasSecretInThread(
 
 function isJudgedAtOnce(value: Uint8Array): boolean {
   // gzip, zlib and Zstandard begin like this in base64.
-  const mayGrow = () => isPacked(value) || /H4sI|"eJ|KLUv/.test(Buffer.from(value).toString('latin1'));
-  return value.length <= maxRenderedAtOnce && !mayGrow();
+  const mayGrow = () =>
+    isPacked(value) || /H4sI|"eJ|KLUv/.test(Buffer.from(decompressObject(value)).toString('latin1'));
+  return declaredSize(value) <= maxRenderedAtOnce && !mayGrow();
 }
 
 /** Returns a value with memory of its own. Otherwise, a message contains all of the page that the value is in. */

@@ -1,6 +1,7 @@
 /** The fields of an object that its decoded form lacks, because the schema table has no names for them. */
 
 import { equalBytes } from '../base/bytes';
+import { decompressObject } from './compressedStorage';
 import type { DecodedValue } from './decodedValue';
 import { decodePartly } from './decodeValue';
 import { FieldSelection } from './fieldSelection';
@@ -24,7 +25,8 @@ export function listUnnamedFields({ kind, unknownFields, structure }: DecodedVal
 
 /** Like {@link listUnnamedFields}, for a value that is not decoded yet. Only protobuf can have such fields. */
 export function findUnnamedFields(plaintext: Uint8Array): readonly UnnamedField[] {
-  return hasEnvelope(plaintext) ? listUnnamedFields(decodePartly(plaintext, FieldSelection.all)) : [];
+  const value = decompressObject(plaintext);
+  return hasEnvelope(value) ? listUnnamedFields(decodePartly(value, FieldSelection.all)) : [];
 }
 
 /** Returns true if two objects of a known kind differ in a field that neither decoded form has. */

@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { emptyBytes, equalBytes, startsWithBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
+import { isCompressedObject } from './compressedStorage';
 import type { DecodedValue, LayerKind } from './decodedValue';
 import { decodeValue } from './decodeValue';
 import { selfDescribedCbor } from './internal/cbor/cborReader';
@@ -162,6 +163,7 @@ function isKnown(content: Uint8Array, isWord: () => boolean): boolean {
     !isUtf8(content) &&
     !hasWholeFields(content) &&
     !hasEnvelope(content) &&
+    !isCompressedObject(content) &&
     !startsWithBytes(content, selfDescribedCbor)
   ) {
     return false;
@@ -180,8 +182,8 @@ function hasText(field: WireField): boolean {
 
 /**
  * Like `decodeValue`, for the content of a value that is compressed or in base64: this is what its document shows, and
- * what is searched, compared and exported. An API server unpacks nothing, so the values of its keys are decoded as they
- * are.
+ * what is searched, compared and exported. An API server unpacks no layers, so the values of its keys are decoded as they
+ * are, apart from its own compression.
  * @param maxSize the maximum size of the content in bytes. If it is larger, the result has the stored bytes and the
  * problem `tooLarge`.
  */

@@ -11,7 +11,7 @@ import { keyText } from '../keyspace/keyText';
 import type { PastKey } from '../keyspace/readKey';
 import { readPastKeys } from '../keyspace/readKey';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
-import { isCompressedObject } from '../kubernetes/compressedStorage';
+import { decompressObject, isCompressedObject } from '../kubernetes/compressedStorage';
 import { corruptedAt } from '../kubernetes/corruptedValue';
 import { decodeValue, decodeValueMetadata } from '../kubernetes/decodeValue';
 import type { JsonObject, JsonValue } from '../kubernetes/json';
@@ -65,7 +65,8 @@ const managerLabels = ['endpoints.kubernetes.io/managed-by', 'endpointslice.kube
 const triggerAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 
 /** Reads the links of an object from its stored value. */
-export function readObjectLinks(value: Uint8Array): ObjectLinks {
+export function readObjectLinks(stored: Uint8Array): ObjectLinks {
+  const value = decompressObject(stored);
   if (isEncryptedAtRest(value) || isCompressedObject(value)) {
     return { owners: [], isManaged: false, isUnreadable: true };
   }

@@ -15,6 +15,7 @@ import { placeOfStoredKey } from '../kubernetes/registryObjects';
 import type { AppliedChange, ApplyOptions } from './applyChanges';
 import type { DesiredKey, PlannedChange } from './changePlan';
 import { planChanges } from './changePlan';
+import { CompressedWrites } from './compressedWrites';
 import { isUnchangedSinceShown, rebaseIgnoringStatus } from './concurrentChanges';
 import { Generations } from './generations';
 import { applyReturning } from './internal/restoration/applyReturning';
@@ -24,7 +25,7 @@ import { planReturn } from './internal/restoration/planReturn';
 import type { ObjectLinks } from './objectLinks';
 import { readObjectLinks } from './objectLinks';
 import { readFormerStates, usableStates } from './usableStates';
-import type { ValueCodec } from './valueCodec';
+import { isDecrypted, type ValueCodec } from './valueCodec';
 import { valueToWrite } from './valueToWrite';
 
 /** A key to restore. */
@@ -89,7 +90,7 @@ export async function planRestoration(
     if (state) {
       const { value } = state.keyValue;
       const plaintext = await codec.plaintextOf(former.key, value);
-      const links = { ...readObjectLinks(plaintext), isEncrypted: plaintext !== value };
+      const links = { ...readObjectLinks(plaintext), isEncrypted: isDecrypted(value, plaintext) };
       keptBytes += value.length;
       found.push({
         ...planned({ ...former, revision: state.revision }, links),
@@ -133,10 +134,11 @@ export async function carryOutRestoration(
   let compacted: readonly Uint8Array[] = [];
   const partOf = new Map(plan.parts.flatMap((part, index) => part.map(({ key }) => [keyText(key), index] as const)));
   const groupOf = ({ key }: Pick<KeyValue, 'key'>) => partOf.get(keyText(key));
+  const compression = new CompressedWrites({ reader: store, codec: source.codec });
   try {
     for (const parts of batchesOf(plan.parts, together)) {
       throwIfAborted(signal);
-      const next = await listChanges(source, store, parts.flat(), { ...plan, signal });
+      const next = await listChanges(source, store, parts.flat(), compression, { ...plan, signal });
       compacted = [...compacted, ...next.compacted];
       applied = [...applied, ...next.conflicts];
       const done = applied.length;
@@ -162,6 +164,7 @@ async function listChanges(
   { reader, codec }: RestorationSource,
   store: EtcdStore,
   batch: readonly PlannedKey[],
+  compression: CompressedWrites,
   { uids, bindings, signal }: Pick<RestorationPlan, 'uids'> & Partial<Pick<ClaimedVolumes, 'bindings'>> & CallOptions,
 ): Promise<NextChanges> {
   const missing = batch.filter(({ state }) => !state);
@@ -185,9 +188,10 @@ async function listChanges(
   const conflicts: AppliedChange[] = [];
   for (const [planned, desired] of wanted) {
     const { key, exists } = planned;
-    const change: PlannedChange | undefined = exists
+    const exact: PlannedChange | undefined = exists
       ? overwritten.get(keyText(key))
       : { ...desired, lease: desired.lease ?? 0n };
+    const change = exact && (await compression.adaptChange(exact));
     if (change && (await isExpected({ reader: store, codec }, planned, change.before))) {
       changes.push(await generations.continueChange(change));
     } else if (change) {

@@ -15,7 +15,7 @@ import type { ObjectLinks, ObjectSource } from './objectLinks';
 import { readObjectFacts, readObjectLinks } from './objectLinks';
 import type { ReturningObject } from './returningObject';
 import type { ValueCodec } from './valueCodec';
-import { plainCodec } from './valueCodec';
+import { isDecrypted, plainCodec } from './valueCodec';
 import { valueToWrite } from './valueToWrite';
 
 interface ReturningItem {
@@ -68,7 +68,7 @@ export async function returningChanges<T extends ReturningItem>(
       others.push(item);
     } else {
       const plaintext = await codec.plaintextOf(key, value);
-      const links = { ...readObjectLinks(plaintext), isEncrypted: plaintext !== value };
+      const links = { ...readObjectLinks(plaintext), isEncrypted: isDecrypted(value, plaintext) };
       returning.push({ key, links, exists: before !== undefined, item });
     }
   }

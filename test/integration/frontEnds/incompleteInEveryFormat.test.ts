@@ -11,7 +11,7 @@ import { type CapabilityName, capabilities, capabilityNames } from '#capabilitie
 import { outputsOf } from '#cli/capabilityCommand';
 import { bytesFromText, concatBytes } from '#core/base/bytes';
 import { batchesOf } from '#core/base/collections';
-import { compressedPrefix } from '#core/kubernetes/compressedStorage';
+import { compressedPrefix } from '#core/kubernetes/atRestLabel';
 import { type Ended, runCommandLine } from '#test/support/commandLine';
 import { withoutPagesOf } from '#test/support/etcd/damagedFiles';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
@@ -196,10 +196,10 @@ describe('an incomplete answer in every command and format @slow', function () {
     await checkCalls(calls, runOn(etcd), judgeIncomplete(/crypt|cannot be read/i));
   });
 
-  it('says that an object is compressed', async () => {
+  it('says that a compressed object cannot be unpacked', async () => {
     const etcd = await startCluster(concatBytes(compressedPrefix, bytesFromText('unknown format')));
-    const calls: readonly Call[] = [...decodingCalls, ['search missing --in values'], ['leftovers']];
-    await checkCalls(calls, runOn(etcd), judgeIncomplete(/compressed|cannot be read/));
+    const calls: readonly Call[] = [...decodingCalls, ['search missing --in values']];
+    await checkCalls(calls, runOn(etcd), judgeIncomplete(/corrupted|cannot be (decoded|read)/));
   });
 
   it('says that an object is corrupted', async () => {

@@ -18,7 +18,6 @@ import type { JsonObject } from '#core/kubernetes/json';
 import { matchesSelector } from '#core/kubernetes/labelSelectors';
 import { cellText } from '#core/kubernetes/tableCells';
 import type { TableWidth } from '#core/kubernetes/tableLayout';
-import { compressedObjectsText } from '#report/compressedTexts';
 import { keysText, numberText } from '#report/messageText';
 import type { RunContext } from '../../capability';
 import { readerAt } from '../../keyContent';
@@ -98,24 +97,21 @@ export async function readObjectTables(
   return { source: sourceFacts(source, revision), tables, time, skip: request.skip ?? 0, countsByHealth };
 }
 
-/** Counts the objects of a table that cannot be read, by the reason, and those whose keys cannot be interpreted. */
+/** Counts the objects of a table that cannot be read, and those whose keys cannot be interpreted. */
 export class UnreadObjects {
   unreadable = 0;
-  compressed = 0;
   misplaced = 0;
 
-  add({ health, isCompressed, misplacedKey }: ObjectCells): void {
+  add({ health, misplacedKey }: ObjectCells): void {
     this.misplaced += Number(misplacedKey !== undefined);
-    if (isCompressed) {
-      this.compressed++;
-    } else if (health === 'unreadable') {
+    if (health === 'unreadable') {
       this.unreadable++;
     }
   }
 }
 
 /** Adds the gaps of a table to its answer. */
-export function noteOmissions({ unreadable, compressed, misplaced }: UnreadObjects, context: RunContext): void {
+export function noteOmissions({ unreadable, misplaced }: UnreadObjects, context: RunContext): void {
   if (misplaced > 0) {
     context.warn?.(
       l10n.t(
@@ -123,9 +119,6 @@ export function noteOmissions({ unreadable, compressed, misplaced }: UnreadObjec
         numberText(misplaced),
       ),
     );
-  }
-  if (compressed > 0) {
-    context.completeness?.omit(compressedObjectsText(compressed));
   }
   if (unreadable > 0) {
     context.completeness?.omit(

@@ -31,8 +31,10 @@ export type Protection =
     });
 
 export interface OpenedValue {
-  /** What the API server would return. For a locked value, the value as it is stored. */
+  /** What the API server would decode: decrypted and unpacked. For a locked value, the value as it is stored. */
   readonly plaintext: Uint8Array;
+  /** Set if it is stored as a compressed object, also inside its encryption. */
+  readonly isCompressed?: true;
   /** Absent if the value is not encrypted. */
   readonly protection?: Protection;
 }

@@ -1,5 +1,6 @@
 import { EtcdscopeError } from '#core/base/errors';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { decompressObject, isCompressedObject } from '#core/kubernetes/compressedStorage';
 import type { ValueCodec } from '#core/writes/valueCodec';
 import type { ConnectionKey } from '#report/connectionConfiguration';
 import type { AtRest, OpenedValue } from './atRestValues';
@@ -16,7 +17,10 @@ export function valueCodec(
   const limits = maxPluginCalls === undefined ? {} : { budget: { pluginCalls: maxPluginCalls } };
   const open = async (key: Uint8Array, value: Uint8Array) => atRest.open({ connectionId, key }, value, limits);
   return {
-    plaintextOf: async (key, value) => (isEncryptedAtRest(value) ? (await open(key, value)).plaintext : value),
+    plaintextOf: async (key, value) =>
+      isEncryptedAtRest(value) ? (await open(key, value)).plaintext : decompressObject(value),
+    isCompressed: async (key, value) =>
+      isEncryptedAtRest(value) ? (await open(key, value)).isCompressed === true : isCompressedObject(value),
     stored: async (key, plaintext, former) => {
       const { protection } = await open(key, former);
       const options = { keepsKey: true, replaces: protection };

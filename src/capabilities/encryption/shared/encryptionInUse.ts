@@ -5,8 +5,8 @@ import type { KeyValue } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { walkValues } from '#core/keyspace/walkValues';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
-import { describeStoredKey } from '#core/kubernetes/registryObjects';
-import { type EtcdPrefixes, registryOfKey } from '#core/kubernetes/registryPath';
+import { findResourceDirectory } from '#core/kubernetes/registryObjects';
+import { registryOfKey } from '#core/kubernetes/registryPath';
 import type { Encryption } from './atRestValues';
 
 /** Maximum number of objects of the same resource that are searched for the new key. */
@@ -66,16 +66,6 @@ export function isStoredWith(value: Uint8Array, encryption?: Encryption): boolea
   }
   const label = encryption ? `${encryption.provider}:${encryption.version}:${encryption.keyName}:` : '';
   return startsWithBytes(value, bytesFromText(`k8s:enc:${label}`));
-}
-
-/** Returns the prefix of all objects of the resource of a key; undefined if the key is not that of an object. */
-export function findResourceDirectory(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Uint8Array | undefined {
-  const { namespace, name } = describeStoredKey(key, etcdPrefixes) ?? {};
-  if (name === undefined) {
-    return undefined;
-  }
-  const path = namespace === undefined ? name : `${namespace}/${name}`;
-  return key.subarray(0, key.length - Buffer.byteLength(path));
 }
 
 /** Returns undefined for an empty directory. */

@@ -15,6 +15,7 @@ import { candidatesFor, keysOfResource, type ProviderCheck } from '#core/encrypt
 import type { KmsDecrypt, KmsKeyId } from '#core/encryption/kmsDecrypt';
 import { parseAtRest } from '#core/encryption/parseAtRest';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { decompressObject, isCompressedObject } from '#core/kubernetes/compressedStorage';
 import { describeStoredKey } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
 import type { ConnectionConfiguration, ConnectionKey } from '#report/connectionConfiguration';
@@ -76,7 +77,9 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
     { signal, budget }: OpenOptions = {},
   ): Promise<OpenedValue> {
     if (!isEncryptedAtRest(value)) {
-      return { plaintext: value };
+      return isCompressedObject(value)
+        ? { plaintext: decompressObject(value), isCompressed: true }
+        : { plaintext: value };
     }
     const { provider = '', version = '', keyName = '' } = parseAtRest(value) ?? {};
     const encryption = { provider, version, keyName };
@@ -89,7 +92,7 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
       }
       const resource = resourceOf(key, etcdPrefixes) ?? storedResourceOf(key, etcdPrefixes);
       const opened = await decryptAtRest(key, value, found, { kmsDecrypt: vault.kmsDecrypt(budget), resource, signal });
-      const { plaintext, authenticated, looksStored, isStale, writesPlain } = opened;
+      const { plaintext, isCompressed, authenticated, looksStored, isStale, writesPlain } = opened;
       const used = { provider: opened.provider, version: opened.version, keyName: opened.keyName };
       if (!authenticated && !looksStored) {
         // With AES-CBC, a wrong key occasionally appears to be correct, but the result is not an object.
@@ -98,6 +101,7 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
       const canSeal = vault.hasFile && resourceToSeal(key, found, used, etcdPrefixes) !== undefined;
       return {
         plaintext,
+        ...(isCompressed && { isCompressed }),
         protection: { kind: 'opened', ...used, isAuthenticated: authenticated, isStale, writesPlain, canSeal },
       };
     } catch (error) {

@@ -7,7 +7,6 @@ import { type Fact, knownFact, mapFact, notAskedFact, settleAsFact } from '#core
 import type { HealthFacts, ObjectProblems } from '#core/health/healthFacts';
 import type { LeftoverReason } from '#core/inspection/leftoverReport';
 import { keyText } from '#core/keyspace/keyText';
-import { compressedObjectsText } from '#report/compressedTexts';
 import type { RunContext } from '../../capability';
 import type { ClusterSource } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
@@ -28,7 +27,7 @@ const maxRoundTrips = 100;
 export async function findObjectProblems(
   source: ClusterSource,
   { kubernetes, quorum }: HealthFacts,
-  { signal, decrypt, atRest, completeness }: RunContext,
+  { signal, decrypt, atRest }: RunContext,
 ): Promise<Fact<ObjectProblems> | undefined> {
   if (!kubernetes?.value || quorum?.isProven === false) {
     return undefined;
@@ -47,10 +46,7 @@ export async function findObjectProblems(
       findLeftoversIn(source, atRest, { ...options, signal: limited }),
     ),
   );
-  return mapFact(found, ({ leftovers, terminating, encrypted, compressed, isEachChecked }) => {
-    if (compressed > 0) {
-      completeness?.omit(compressedObjectsText(compressed));
-    }
+  return mapFact(found, ({ leftovers, terminating, encrypted, isEachChecked }) => {
     const objectsWith = (wanted: LeftoverReason) =>
       leftovers
         .filter(({ reason }) => reason === wanted)
@@ -77,11 +73,7 @@ export async function findObjectProblems(
       stuck: [...namespaces, ...objectsWith('stuckDeletion')],
       ...(isSample && { isSample }),
       isWhole:
-        !isSample &&
-        encrypted.count === 0 &&
-        compressed === 0 &&
-        objectsWith('undecryptable').length === 0 &&
-        !isPartlyReadable(source),
+        !isSample && encrypted.count === 0 && objectsWith('undecryptable').length === 0 && !isPartlyReadable(source),
     });
   });
 }

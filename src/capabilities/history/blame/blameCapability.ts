@@ -11,7 +11,6 @@ import { fieldHistory, fieldName, leafPaths } from '#core/kubernetes/fieldHistor
 import { writeJson } from '#core/kubernetes/renderValue';
 import { listUnnamedFields } from '#core/kubernetes/unnamedFields';
 import { buildTable } from '#report/buildTable';
-import { compressedObjectText } from '#report/compressedTexts';
 import { keyFromInput } from '#report/keyInput';
 import { numberText, shortened } from '#report/messageText';
 import type { ReportView } from '#report/reportView';
@@ -59,7 +58,7 @@ interface BlamedField {
 export interface Blame {
   readonly source: SourceFacts;
   readonly key: Uint8Array;
-  readonly content: 'missing' | 'compressed' | 'noFields' | 'fields';
+  readonly content: 'missing' | 'noFields' | 'fields';
   readonly fields: Listed<BlamedField>;
   /** True if the input selects fields. The report then lists all their values. */
   readonly isChosen: boolean;
@@ -131,9 +130,6 @@ function classifyContent(newest: WrittenState | undefined): Blame['content'] {
   if (!newest) {
     return 'missing';
   }
-  if (newest.decoded?.format === 'kubernetes-compressed') {
-    return 'compressed';
-  }
   return newest.concealed() === undefined ? 'noFields' : 'fields';
 }
 
@@ -204,7 +200,6 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
   const names = { key: keyText(key), count: numberText(fields.total) };
   const sentences = {
     missing: l10n.t("'{key}' does not exist", names),
-    compressed: compressedObjectText(),
     noFields: l10n.t("'{key}' has no fields to list: it is not an object, or is encrypted, secret or too large", names),
     fields: l10n.t("Fields of '{key}': {count}", names),
   };

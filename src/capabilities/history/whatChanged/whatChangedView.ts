@@ -43,12 +43,10 @@ export interface Timeline extends ChangeTimeline, Waiting {
   readonly focusReplicas?: { readonly ready: number; readonly wanted: number } | undefined;
   /** True for a Pod that is ready. */
   readonly isFocusReady?: true | undefined;
-  /** True if it is encrypted, compressed or corrupted. */
+  /** True if it is encrypted or corrupted. */
   readonly isFocusUnread?: boolean;
   /** Set if the API server probably cannot decode it, which is worse than anything that its status says. */
   readonly isFocusUndecodable?: true | undefined;
-  /** Set if the API server has compressed it. */
-  readonly isFocusCompressed?: true | undefined;
   /** Set if the health check finds a restore that has not raised the revision. */
   readonly followsRestore?: true | undefined;
   /** True if no revision is known for the requested time, so that all history was read. */
@@ -251,12 +249,7 @@ function decideVerdict(timeline: Timeline, counts: readonly string[]): ReportVie
   if (timeline.isFocusUnread && !worst) {
     return {
       level: 'warning',
-      sentence: timeline.isFocusCompressed
-        ? l10n.t(
-            '{0} cannot be checked: the API server has compressed it, and etcdscope cannot read that format yet',
-            focus ?? '',
-          )
-        : l10n.t('{0} cannot be checked: its value is encrypted or corrupted', focus ?? ''),
+      sentence: l10n.t('{0} cannot be checked: its value is encrypted or corrupted', focus ?? ''),
       detail,
     };
   }

@@ -5,7 +5,6 @@ import { isStoppedController } from '#core/inspection/alarmingChanges';
 import { findWaiting } from '#core/inspection/findWaiting';
 import { ObjectReader } from '#core/inspection/objectReader';
 import { readKey } from '#core/keyspace/readKey';
-import { isCompressedObject } from '#core/kubernetes/compressedStorage';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { isUndecodable } from '#core/kubernetes/fieldTypes';
 import { type JsonValue, numberAt, textAt } from '#core/kubernetes/json';
@@ -18,7 +17,6 @@ import { listUnnamedFields } from '#core/kubernetes/unnamedFields';
 import { keyFromInput } from '#report/keyInput';
 import { objectText } from '#report/whatChangedTexts';
 import { type Capability, field, inputOf, type RunContext } from '../../capability';
-import { readPlaintext } from '../../keyContent';
 import { knownRegistries } from '../../knownRegistries';
 import { limitField } from '../../listed';
 import { namespaceFields, objectField } from '../../nameFields';
@@ -85,7 +83,6 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     return {
       isFocusUnread: !state,
       isFocusUndecodable: isUndecodable(decoded) || undefined,
-      isFocusCompressed: isCompressedObject(await readPlaintext(stored, context)) || undefined,
       followsRestore: isAfterRestore || undefined,
       ...waiting,
       ...timeline,

@@ -10,7 +10,6 @@ export function detailTexts(details: ObjectDetails, now: number): string[] {
   const isUsual = status === 'Running' && details.health === 'good';
   return presentItems([
     isCorrupted && l10n.t('not decodable'),
-    details.isCompressed && l10n.t('compressed'),
     ...(encryptedBy === undefined || isDecrypted ? [] : [l10n.t('encrypted'), nameText(encryptedBy)]),
     details.isPlaintextSecret && l10n.t('plaintext'),
     status === undefined || isUsual ? undefined : shortened(status),
@@ -29,7 +28,6 @@ export function detailSentences(details: ObjectDetails, now: number): string[] {
   const { createdAt, generation, owner, isTerminating, encryptedBy, isDecrypted, isCorrupted } = details;
   return presentItems([
     isCorrupted && l10n.t('Cannot be decoded. Check with kubectl whether the API server can read it'),
-    details.isCompressed && l10n.t('The API server has compressed it, and etcdscope cannot read that format yet'),
     encryptedBy !== undefined && l10n.t('Encrypted at rest by {0}', nameText(encryptedBy)),
     details.status !== undefined && l10n.t('Status: {0}', shortened(details.status)),
     details.valueName !== undefined && l10n.t('From its value: {0}', shortened(details.valueName)),

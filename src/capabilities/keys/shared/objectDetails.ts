@@ -2,7 +2,7 @@ import { latin1FromBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
 import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
 import { decodeForTable, findBuiltInTable, summarizeRow } from '#core/kubernetes/builtInTables';
-import { isCompressedObject } from '#core/kubernetes/compressedStorage';
+import { decompressObject } from '#core/kubernetes/compressedStorage';
 import { corruptedObjectAt, isNonKubernetesValue, looksCutOff } from '#core/kubernetes/corruptedValue';
 import { decodeValue, decodeValueMetadata } from '#core/kubernetes/decodeValue';
 import { FieldSelection } from '#core/kubernetes/fieldSelection';
@@ -41,8 +41,6 @@ export interface ObjectDetails extends Pick<ObjectSummary, 'status' | 'health'> 
   readonly isDecrypted?: boolean;
   /** True if it cannot be decoded, so that an API server can probably not read it either. */
   readonly isCorrupted?: boolean;
-  /** True if the API server has compressed it, so that it has no other details. */
-  readonly isCompressed?: boolean;
 }
 
 /**
@@ -56,13 +54,10 @@ const firstOfProtobuf = 0x6b;
 /** Returns the details of a stored object; undefined if the value is not an object, or would take too long to read. */
 export function detailsOfValue(
   key: Uint8Array,
-  value: Uint8Array,
+  stored: Uint8Array,
   etcdPrefixes: EtcdPrefixes,
 ): ObjectDetails | undefined {
-  if (isCompressedObject(value)) {
-    const isSecret = describeRegistryKey(key, etcdPrefixes)?.what === 'secret';
-    return { isCompressed: true, ...(isSecret && { isPlaintextSecret: true }) };
-  }
+  const value = decompressObject(stored);
   // Protobuf envelopes and encrypted values both begin with "k".
   if (value[0] !== firstOfProtobuf && value.length > maxParsed) {
     return undefined;

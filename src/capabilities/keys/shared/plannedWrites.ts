@@ -11,6 +11,7 @@ import { placeOfStoredKey } from '#core/kubernetes/registryObjects';
 import { type EtcdPrefixes, registryPrefixes } from '#core/kubernetes/registryPath';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import type { DesiredKey, PlannedChange } from '#core/writes/changePlan';
+import { CompressedWrites } from '#core/writes/compressedWrites';
 import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
 import { type CopyRewrite, findRenameObstacle } from '#core/writes/moveKeys';
 import type { RestorationPlan, RestorationSource } from '#core/writes/restoration';
@@ -104,6 +105,7 @@ export async function* writesOfRestoration(
   { parts, uids }: RestorationPlan,
 ): AsyncGenerator<CheckedWrite> {
   const objects = parts.flat().filter(({ key }) => placeOfStoredKey(key, target.etcdPrefixes));
+  const compression = new CompressedWrites({ reader: target, codec });
   for (const batch of batchesOf(objects, keysPerTransaction)) {
     const dropped = batch.filter(({ state }) => !state);
     const read = await readFormerStates(source, dropped, {});
@@ -113,7 +115,9 @@ export async function* writesOfRestoration(
       const state = planned.state ?? read[dropped.indexOf(planned)];
       if (typeof state === 'object') {
         const value = await valueToWrite(codec, state, { uids });
-        yield { key: planned.key, value, before: current[existing.indexOf(planned)]?.keyValues[0] };
+        const { key } = planned;
+        const before = current[existing.indexOf(planned)]?.keyValues[0];
+        yield { key, value: await compression.adapt({ key, value }, before?.value), before };
       }
     }
   }

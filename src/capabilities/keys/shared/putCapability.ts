@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { EtcdscopeError, throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
@@ -9,6 +9,7 @@ import { stdinPath } from '#core/base/remotePath';
 import { type ShapeType, text } from '#core/base/shape';
 import { keyText } from '#core/keyspace/keyText';
 import { readKey } from '#core/keyspace/readKey';
+import { haveSameContent } from '#core/kubernetes/compressedStorage';
 import { layersText } from '#core/kubernetes/decodedValue';
 import { isEditError } from '#core/kubernetes/editError';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
@@ -222,7 +223,7 @@ async function checkedWrite(
   const { given, stored, replaces, plaintext, trimmed, layers } = await prepareValue(cluster, target, content, options);
   const needsEncryption =
     before && !stored?.protection && (await atRest.providerCheck?.(configuration.id))?.(key, before.value) === false;
-  if (stored && equalBytes(stored.plaintext, plaintext) && !needsEncryption && !lease) {
+  if (stored && haveSameContent(stored.plaintext, plaintext) && !needsEncryption && !lease) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }
   const outdated = await outdatedTextSentences(store, { key, text: given.plaintext, current: before }, context);
@@ -273,7 +274,7 @@ async function prepareValue(
       : withoutAddedLineEnd(key, given.plaintext, stored.plaintext, store.etcdPrefixes);
   const { plaintext: edited, layers } = await encoded(
     target,
-    trimmed ?? given.plaintext,
+    isExact && !given.protection ? content : (trimmed ?? given.plaintext),
     before && stored && { ...before, value: stored.plaintext },
     isExact,
     store.etcdPrefixes,

@@ -6,7 +6,6 @@ import { isUnknownKubernetesRelease, newestKubernetesRelease } from '#core/inspe
 import type { CustomResourceVersions } from '#core/inspection/storedVersions';
 import { objectCommands } from '#core/kubernetes/kubectlCommands';
 import { isResourceName } from '#core/kubernetes/registryObjects';
-import { compressedObjectsText } from '#report/compressedTexts';
 import { giveKeysText } from '#report/encryptionAdvice';
 import { counted, type FoundObjects, keyItems, maxNamed } from '#report/foundObjects';
 import { shownKey } from '#report/keyInput';
@@ -71,37 +70,25 @@ export function outdatedFinding(group: VersionGroup, { stored, current }: Upgrad
   };
 }
 
-export function unknownFinding(concerns: readonly FoundObjects[], compressed: number): Finding {
+export function unknownFinding(concerns: readonly FoundObjects[]): Finding {
   const { count } = together(concerns);
   const items = concerns
     .slice(0, maxNamed)
     .map((concern): Prose => [{ code: concern.resource }, `: ${numberText(concern.count)}`]);
   const rest = concerns.length - items.length;
+  const text = l10n.t(
+    'They cannot be decoded, or are encrypted at rest with a key that this connection does not have. If they are encrypted, {0}, and check again.',
+    giveKeysText(),
+  );
   return {
     level: 'warning',
     title: counted(count, l10n.t('1 object has no readable API version'), count =>
       l10n.t('{count} objects have no readable API version', { count }),
     ),
     items: rest > 0 ? [...items, [l10n.t('and {count} more resources', { count: numberText(rest) })]] : items,
-    paragraphs: explainUnknown(count, compressed).map(text => paragraph(text)),
+    paragraphs: [paragraph(text)],
     commands: [],
   };
-}
-
-/** @param compressed How many of the objects the API server has compressed. */
-function explainUnknown(count: number, compressed: number): readonly string[] {
-  if (compressed === 0) {
-    return [
-      l10n.t(
-        'They cannot be decoded, or are encrypted at rest with a key that this connection does not have. If they are encrypted, {0}, and check again.',
-        giveKeysText(),
-      ),
-    ];
-  }
-  const others = l10n.t(
-    'The others cannot be decoded, or are encrypted at rest with a key that this connection does not have.',
-  );
-  return presentItems([compressedObjectsText(compressed), count > compressed && others]);
 }
 
 export function undefinedFinding(group: VersionGroup): Finding {

@@ -56,7 +56,7 @@ export function upgradeView(check: UpgradeCheck): ReportView<ObjectsButton> {
   const findings = [
     ...findingsFor(groups.unreadable, each => unreadableFinding(each, check)),
     ...findingsFor(groups.undefinedVersions, undefinedFinding),
-    ...findingsFor(parts.unknown.length > 0 ? [parts.unknown] : [], each => unknownFinding(each, stored.compressed)),
+    ...findingsFor(parts.unknown.length > 0 ? [parts.unknown] : [], unknownFinding),
     ...findingsFor(groups.outdated, each => outdatedFinding(each, check)),
     ...findingsFor(groups.unservedVersions, each => unservedFinding(each, check)),
   ];

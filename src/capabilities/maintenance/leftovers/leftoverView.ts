@@ -3,7 +3,6 @@ import { presentItems } from '#core/base/collections';
 import type { Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from '#core/inspection/leftoverReport';
 import { isResourceName } from '#core/kubernetes/registryObjects';
 import { about, type PlainButton } from '#report/buttons';
-import { compressedObjectsText } from '#report/compressedTexts';
 import {
   counted,
   gapText,
@@ -150,13 +149,10 @@ export function uncheckedText(encrypted: number): string {
 
 /** Returns the worst thing that is true. */
 function decideVerdict(check: LeftoverCheck): ReportView['verdict'] {
-  const { terminating, encrypted, compressed, keys } = check.report;
+  const { terminating, encrypted, keys } = check.report;
   const leftovers = certainLeftovers(check);
   const total = (some: readonly Leftover[]) => some.reduce((sum, { count }) => sum + count, 0);
-  const unchecked = presentItems([
-    encrypted.count > 0 && uncheckedText(encrypted.count),
-    compressed > 0 && compressedObjectsText(compressed),
-  ]);
+  const unchecked = presentItems([encrypted.count > 0 && uncheckedText(encrypted.count)]);
   const verdict = (level: NotGoodVerdict['level'], sentence: string, ...details: readonly string[]) => ({
     level,
     sentence,

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { findRegistries } from '#core/health/findRegistries';
 import { keyText } from '#core/keyspace/keyText';
-import { compressedObjectsText } from '#report/compressedTexts';
 import { csvFromRows } from '#report/writers/dataFormats';
 import { type Capability, inputOf, jsonFormat, readOptions } from '../../capability';
 import { currentStore } from '../../source';
@@ -24,9 +23,6 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck, 
     const report = await findLeftoversIn(source, context.atRest, options);
     if (report.encrypted.count > 0) {
       context.completeness?.omit(uncheckedText(report.encrypted.count));
-    }
-    if (report.compressed > 0) {
-      context.completeness?.omit(compressedObjectsText(report.compressed));
     }
     const check = {
       name,

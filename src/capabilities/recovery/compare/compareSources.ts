@@ -16,6 +16,7 @@ import {
 } from '#core/keyspace/prefixMapping';
 import { commonReadableParts } from '#core/keyspace/readableKeyspace';
 import type { Span } from '#core/keyspace/spans';
+import { haveSameContent } from '#core/kubernetes/compressedStorage';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { sameExceptUids } from '#core/writes/sameExceptUids';
 import type { ValueCodec } from '#core/writes/valueCodec';
@@ -121,6 +122,7 @@ async function* findDifferences(sides: ReadSides, options: CompareSourcesOptions
   const all = compareKeyspaces(left.reader, right.reader, {
     prefix,
     everyValue: mapping !== undefined || !isOneHistory,
+    areSameValues: haveSameContent,
     comparesLeases: [left, right].every(({ source }) => source.dump?.hasLeases ?? true),
     leftRevision: left.source.revision,
     rightRevision: right.source.revision,

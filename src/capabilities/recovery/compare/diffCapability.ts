@@ -6,12 +6,11 @@ import { prefixRange } from '#core/base/keyRange';
 import type { ShapeType } from '#core/base/shape';
 import { countKeys } from '#core/keyspace/countKeys';
 import { keyText } from '#core/keyspace/keyText';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { prefixFromInput, quoted } from '#report/keyInput';
 import { argument, type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
 import { gapSentence } from '../../completeness';
 import { dumpFields } from '../../dumpFile';
-import { atField, isNamed, namedKey, revisionOfKey } from '../../keyContent';
+import { atField, isNamed, namedKey, readPlaintext, revisionOfKey } from '../../keyContent';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
 import { firstOfPage, pageFields } from '../../listed';
 import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
@@ -148,8 +147,7 @@ async function compare(
   context: RunContext,
 ): Promise<Differences> {
   const codec = {
-    plaintextOf: async (key: Uint8Array, value: Uint8Array) =>
-      (isEncryptedAtRest(value) && (await context.decrypt?.({ key, value }))) || value,
+    plaintextOf: (key: Uint8Array, value: Uint8Array) => readPlaintext({ key, value }, context),
   };
   const sides = {
     left: { source: left, codec: codecs?.left ?? codec },

@@ -137,7 +137,7 @@ function ownsObjects({ apiVersion = '', kind = '' }: DecodedValue): boolean {
 }
 
 function isUnreadable({ format, object, problem }: DecodedValue): boolean {
-  if (format === 'encrypted' || format === 'kubernetes-compressed') {
+  if (format === 'encrypted') {
     return false;
   }
   return problem ? corruptionProblems.has(problem.code) : !isJsonObject(object);

@@ -8,6 +8,7 @@ import { readKey } from '#core/keyspace/readKey';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import type { DescribedChange } from '#core/kubernetes/describeChange';
 import { registryOfKey } from '#core/kubernetes/registryPath';
+import { CompressedWrites } from '#core/writes/compressedWrites';
 import { writeIgnoringStatus } from '#core/writes/concurrentChanges';
 import { Generations } from '#core/writes/generations';
 import { planRestoration, type RestorationPlan } from '#core/writes/restoration';
@@ -91,10 +92,12 @@ export async function singleRestoration(
     return terminatingNamespaceRefusal();
   }
   const obstacles = await findRestoreObstacles(from, to, plan);
-  const adapted = await valueToWrite(from.codec, former, {
+  const returning = await valueToWrite(from.codec, former, {
     uids: plan.uids,
     binding: obstacles.bindings.get(keyText(key)),
   });
+  const compression = new CompressedWrites({ reader: store, codec: from.codec });
+  const adapted = await compression.adapt({ key, value: returning }, current?.value);
   const generations = new Generations({ reader: store, codec: from.codec });
   const value = current ? await generations.continue({ key, value: adapted }, current.value) : adapted;
   const wanted = leaseToRestore(former, current);

@@ -6,9 +6,9 @@ import { keysText } from '#report/messageText';
  * Why a text is not replaced in a value that has it. `refused`: the value would be invalid, or cannot be edited.
  * `secret`: its text must not be shown. `skipped`: the search takes too long in it. `named`: the text is only in the
  * name of the object. `notText`: the value is binary, or in a different encoding than UTF-8, so it is unknown if it has
- * the text. `compressed`: the same is unknown, because the API server has compressed the object.
+ * the text.
  */
-export type SkipReason = 'refused' | 'secret' | 'skipped' | 'named' | 'notText' | 'compressed';
+export type SkipReason = 'refused' | 'secret' | 'skipped' | 'named' | 'notText';
 
 /** The number of some keys, and the first ones. */
 export interface KeyGroup {
@@ -23,7 +23,6 @@ export type SkippedValues = ReadonlyMap<SkipReason | 'denied', KeyGroup>;
 export function skippedSentences(kept: SkippedValues): readonly string[] {
   const reasons = ['named', 'refused', 'skipped', 'secret', 'denied', 'notText'] as const;
   const [named, refused, skipped, secret, denied, notText] = reasons.map(why => groupText(kept.get(why)));
-  const compressed = groupText(kept.get('compressed'));
   return [
     denied && l10n.t('Not changed, because you have no write permission: {0}.', denied),
     named &&
@@ -36,11 +35,6 @@ export function skippedSentences(kept: SkippedValues): readonly string[] {
     skipped && l10n.t('Not changed, because the search takes too long in their values: {0}.', skipped),
     notText &&
       l10n.t('Not searched and not changed, because the values are corrupted, binary or not UTF-8 text: {0}.', notText),
-    compressed &&
-      l10n.t(
-        'Not searched and not changed, because the API server has compressed the objects, which etcdscope cannot read yet: {0}.',
-        compressed,
-      ),
   ].filter(sentence => sentence !== undefined);
 }
 

@@ -114,7 +114,6 @@ export function breaksList(key: Uint8Array, value: DecodedValue, etcdPrefixes: E
   const described = describeRegistryKey(key, etcdPrefixes);
   const kind = described?.what === 'customResource' ? undefined : kindOfResource(described?.resource ?? '');
   return (
-    value.format !== 'kubernetes-compressed' &&
     isListedByApiServer(key, etcdPrefixes) &&
     (!isKubernetesObject(value) ||
       corruptedObjectAt(described, value) !== undefined ||

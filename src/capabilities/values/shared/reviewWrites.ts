@@ -9,6 +9,7 @@ import { throwIfAborted } from '#core/base/errors';
 import { yieldIfDue } from '#core/base/eventLoop';
 import type { CallOptions } from '#core/base/keyValue';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { isCompressedObject } from '#core/kubernetes/compressedStorage';
 import { pathText } from '#core/kubernetes/json';
 import { findPlaceholders } from '#core/kubernetes/placeholders';
 import { decodeContent } from '#core/kubernetes/unpackValue';
@@ -61,8 +62,9 @@ export async function reviewWrites(
   const budget = { pluginCalls: maxPluginCalls };
   const open = (key: Uint8Array, value: Uint8Array) => atRest.open({ connectionId, key }, value, { budget });
   const openState = async (key: Uint8Array, value: Uint8Array): Promise<OpenedState> => {
-    const { plaintext = value, protection } = isEncryptedAtRest(value) ? await open(key, value) : {};
-    return { value, protection, decoded: decodeContent(key, plaintext, etcdPrefixes) };
+    const opened = isEncryptedAtRest(value) ? await open(key, value) : undefined;
+    const { plaintext = value, protection, isCompressed = isCompressedObject(value) } = opened ?? {};
+    return { value, protection, isCompressed, decoded: decodeContent(key, plaintext, etcdPrefixes) };
   };
   const hazards = reader && new WriteHazards({ reader, atRest, connectionId, origin, open });
   const objects = new ObjectRemarks(target, origin);

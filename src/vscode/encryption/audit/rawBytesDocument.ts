@@ -8,6 +8,7 @@ import { parseAtRest } from '#core/encryption/parseAtRest';
 import { keyText } from '#core/keyspace/keyText';
 import { readKey } from '#core/keyspace/readKey';
 import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
+import { isCompressedObject } from '#core/kubernetes/compressedStorage';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { findValuesToHide } from '#core/kubernetes/hideValues';
 import { decodeContentInThread } from '#core/kubernetes/textThread';
@@ -81,11 +82,22 @@ function describe(key: Uint8Array, value: Uint8Array, head: readonly string[], i
   if (envelope) {
     return rawBytesText(value, labelledEnvelope(envelope), [...head, ...envelopeFacts(envelope)]);
   }
+  const notEncrypted = l10n.t('Not encrypted: anyone who can read etcd, its data directory or a backup can read this');
+  if (isCompressedObject(value)) {
+    const label = l10n.t('Compressed, not encrypted');
+    const fact = l10n.t('The API server has compressed this object. Unpacking it requires no key');
+    return rawBytesText(
+      value,
+      [{ start: 0, end: value.length, label, tone: 'readable' }],
+      [...head, notEncrypted, fact],
+      isHidden,
+    );
+  }
   const decoded = decodeValue(key, value);
   const runs = labelledPlaintext(value, decoded);
   const isReadable = runs.some(({ tone }) => tone === 'readable');
   const facts = presentItems([
-    l10n.t('Not encrypted: anyone who can read etcd, its data directory or a backup can read this'),
+    notEncrypted,
     isReadable && !isHidden && l10n.t('The data of the Secret is highlighted below'),
   ]);
   return rawBytesText(value, runs, [...head, ...facts], isHidden);

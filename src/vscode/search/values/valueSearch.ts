@@ -60,9 +60,9 @@ export class ValueSearch implements Disposable {
 
   /** True if the search has ended, but has not searched all values. */
   get isPartial(): boolean {
-    const { locked = 0, compressed = 0, withoutValue = 0, skipped = 0, notText = 0 } = this.currentProgress ?? {};
+    const { locked = 0, withoutValue = 0, skipped = 0, notText = 0 } = this.currentProgress ?? {};
     const { kind } = this.currentState;
-    return kind !== 'running' && (kind !== 'done' || locked + compressed + withoutValue + skipped + notText > 0);
+    return kind !== 'running' && (kind !== 'done' || locked + withoutValue + skipped + notText > 0);
   }
 
   /** In key order. */

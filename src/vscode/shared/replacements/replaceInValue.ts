@@ -10,12 +10,12 @@ import {
   type ObjectForm,
 } from '#capabilities/values/shared/documentFormat';
 import { encodeDocument } from '#capabilities/values/shared/encodeDocument';
-import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
 import { throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import { startsOfLines } from '#core/base/textLines';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
-import { isCompressedObject } from '#core/kubernetes/compressedStorage';
+import { decompressObject, haveSameContent } from '#core/kubernetes/compressedStorage';
 import { copiedNames } from '#core/kubernetes/copiedNames';
 import type { DecodedValue, LayerKind } from '#core/kubernetes/decodedValue';
 import { decodeValue } from '#core/kubernetes/decodeValue';
@@ -97,10 +97,7 @@ async function replaceInValue(
   if (isEncryptedAtRest(value)) {
     return undefined;
   }
-  if (isCompressedObject(value)) {
-    return 'compressed';
-  }
-  const { content, layers } = unpackValue(value);
+  const { content, layers } = unpackValue(decompressObject(value));
   const decoded = decodeValue(key, content);
   const mode = chooseEditMode(key, decoded, etcdPrefixes);
   // Also finds the text in an object that cannot be edited, to report it.
@@ -193,7 +190,9 @@ async function replaceMatches(
     return 'refused';
   }
   const keepsName = replacements.length < matches.length;
-  return equalBytes(encoded, keyValue.value) ? undefined : { text, replacements: wanted, value: encoded, keepsName };
+  return haveSameContent(encoded, keyValue.value)
+    ? undefined
+    : { text, replacements: wanted, value: encoded, keepsName };
 }
 
 /**

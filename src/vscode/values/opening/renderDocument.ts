@@ -20,7 +20,7 @@ import { renderHex } from '#core/kubernetes/renderHex';
 import { isSecretObject } from '#core/kubernetes/secretObjects';
 import { formatOneLineJsonInThread, hasSecretInThread, renderInThread } from '#core/kubernetes/textThread';
 import { binaryLanguage } from '#manifest/ids';
-import { compressedObjectText } from '#report/compressedTexts';
+import { compressionProblemText } from '#report/compressedTexts';
 import { nameText, numberTexts, shortened } from '#report/messageText';
 import type { fromEncoding } from '../../shared/values/textEncoding';
 import { identityMismatches } from '../problems/identityMismatches';
@@ -232,7 +232,7 @@ function titleOf({ format, kind, atRest, value }: DecodedValue): string {
         kind: kind === undefined ? l10n.t('unknown kind') : nameText(kind),
       });
     case 'kubernetes-compressed':
-      return wrapped(`${compressedObjectText()} ${l10n.t('This is a hex dump of its bytes.')}`);
+      return l10n.t('A compressed Kubernetes object, as a hex dump.');
     case 'cbor':
       return l10n.t('A CBOR value, as a hex dump.');
     case 'protobuf':
@@ -265,7 +265,14 @@ export function corruptionNotice(
   ].join(' ');
 }
 
-function describeCorruption({ format, kind, apiVersion }: DecodedValue, names: { readonly offset: string }): string {
+function describeCorruption(
+  { format, kind, apiVersion, problem }: DecodedValue,
+  names: { readonly offset: string },
+): string {
+  const ofCompression = compressionProblemText(problem);
+  if (ofCompression !== undefined) {
+    return ofCompression;
+  }
   if (format === 'encrypted') {
     return l10n.t('Labeled as encrypted, but not encrypted: the value is readable below.');
   }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { equalBytes } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
+import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { dataEntriesOf } from '#core/kubernetes/dataEntries';
 import { isSecretObject } from '#core/kubernetes/secretObjects';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
@@ -29,7 +29,7 @@ export async function editEntry(
   if (!target) {
     throw new EtcdscopeError('key.invalid');
   }
-  const { keyValue, plaintext, decoded } = await readDecoded(services, target);
+  const { keyValue, decoded } = await readDecoded(services, target);
   const entries = dataEntriesOf(decoded.object);
   const chosen = typeof name === 'string' || entries.size === 0 ? String(name) : await pickEntry([...entries.keys()]);
   const bytes = entries.get(chosen);
@@ -37,8 +37,7 @@ export async function editEntry(
     void showInformationMessage(l10n.t('There is no such entry to open. Edit the object itself instead.'));
     return;
   }
-  const isDecrypted = !equalBytes(plaintext, keyValue.value);
-  if (isSecretObject(decoded) || isDecrypted) {
+  if (isSecretObject(decoded) || isEncryptedAtRest(keyValue.value)) {
     await explainEditors(entryNotice);
   }
   const uri = uriFromKey(target, { revision: target.revision, entry: shownEntry(chosen, bytes) });

@@ -17,6 +17,7 @@ import { MemoryReader } from '#test/support/memoryReader';
 const stored = new Map(storedKeys().map(({ key, value }) => [keyText(key), value]));
 const codec = {
   plaintextOf: async (_key: Uint8Array, value: Uint8Array) => value,
+  isCompressed: async () => false,
   stored: async (_key: Uint8Array, value: Uint8Array) => value,
 };
 const claim = '/registry/persistentvolumeclaims/data-platform/archive';

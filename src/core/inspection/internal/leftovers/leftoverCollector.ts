@@ -58,10 +58,7 @@ interface Deleted extends Candidate {
   readonly since: number;
 }
 
-type CollectedLeftovers = Pick<
-  LeftoverReport,
-  'leftovers' | 'terminating' | 'encrypted' | 'compressed' | 'isEachChecked'
->;
+type CollectedLeftovers = Pick<LeftoverReport, 'leftovers' | 'terminating' | 'encrypted' | 'isEachChecked'>;
 
 type Terminating = Pick<TerminatingNamespace, 'name' | 'key' | 'since' | 'finalizers' | 'messages' | 'isFinalized'>;
 
@@ -87,7 +84,6 @@ export class LeftoverCollector {
   private readonly versions = new Map<string, readonly string[]>();
   private readonly byVersion = new LeftoverGroups('versionGone');
   private readonly encrypted = new ObjectGroup('');
-  private compressed = 0;
   private readonly found = new Map<LeftoverReason, LeftoverGroups>();
   /** The first Service with each address, until it is reported. */
   private readonly addresses = new Map<string, StoredObject | 'reported'>();
@@ -122,18 +118,11 @@ export class LeftoverCollector {
     const bits = numbers[0] as number;
     const object = { key, resource, namespace };
     this.addPlace(place, object);
-    if (bits & traits.compressed) {
-      this.compressed++;
-    }
     if (bits & traits.locked) {
       this.encrypted.add(object);
     } else if (bits & traits.corrupted && (!(bits & traits.foreign) || isResourceName(resource))) {
       this.report('corrupted', '', object);
-    } else if (
-      bits & traits.plaintext &&
-      bits & (traits.metadata | traits.compressed) &&
-      this.hasProvider?.(key, emptyBytes) === false
-    ) {
+    } else if (bits & traits.plaintext && bits & traits.metadata && this.hasProvider?.(key, emptyBytes) === false) {
       this.report('undecryptable', 'identity', object);
     } else if (what === 'event' && !(bits & traits.leased)) {
       this.report('neverExpires', '', object);
@@ -246,7 +235,6 @@ export class LeftoverCollector {
         waiting: waiting.get(namespace.name)?.list() ?? [],
       })),
       encrypted: this.encrypted.found(),
-      compressed: this.compressed,
       isEachChecked: !this.hasForgotten && !this.hasSkipped && !this.hasSharedGroup(),
     };
   }

@@ -4,6 +4,7 @@ import { hexDigit } from '../../../base/bytes';
 import type { KeyValue } from '../../../base/keyValue';
 import { nearRequestLimit } from '../../../health/thresholds';
 import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
+import { decompressObject } from '../../../kubernetes/compressedStorage';
 import { isNonKubernetesValue } from '../../../kubernetes/corruptedValue';
 import type { DecodedValue } from '../../../kubernetes/decodedValue';
 import { decodePartly } from '../../../kubernetes/decodeValue';
@@ -44,7 +45,6 @@ export const traits = {
   metadata: 16,
   uid: 32,
   plaintext: 64,
-  compressed: 128,
 } as const;
 
 export interface Owner {
@@ -116,7 +116,6 @@ export function summarizeObject(
   const uid = typeof metadata?.uid === 'string' ? shortUid(metadata.uid) : undefined;
   const bits =
     (isUndecodable(decoded) ? traits.corrupted : 0) |
-    (decoded.format === 'kubernetes-compressed' ? traits.compressed : 0) |
     (isNonKubernetesValue(decoded) ? traits.foreign : 0) |
     (isEncryptedAtRest(value) ? 0 : traits.plaintext) |
     (lease === 0n ? 0 : traits.leased) |
@@ -135,7 +134,7 @@ export function summarizeObject(
 
 export const leftoversTask: ValueTask<undefined, ValueSummary> = {
   name: 'leftovers',
-  prepare: () => stored => summarizeObject(stored, stored.value),
+  prepare: () => stored => summarizeObject(stored, decompressObject(stored.value)),
 };
 
 function detailsOf(decoded: DecodedValue, metadata: JsonObject): ObjectDetails | undefined {

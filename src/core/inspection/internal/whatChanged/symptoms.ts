@@ -62,6 +62,7 @@ const maxNewService = 3600_000;
 export function observe(facts: TimelineFacts, subject: Subject, write: HistoryWrite, root = ''): boolean {
   const { place } = subject;
   const value = write.value();
+  // An object that is still compressed here could not be unpacked.
   if (place && value && signsOf(place) && (isEncryptedAtRest(value) || isCompressedObject(value))) {
     facts.noteUnreadable(place);
   }

@@ -360,7 +360,7 @@ export class TimelineFacts {
     };
   }
 
-  /** Notes an object whose value is encrypted, compressed or corrupted. */
+  /** Notes an object whose value is encrypted or corrupted. */
   noteUnreadable(place: RegistryKey): void {
     // Custom resources are usually encrypted because they are secrets, and not all of them have a status.
     this.hasUnreadable ||= this.isWanted(place) && place.what !== 'customResource';

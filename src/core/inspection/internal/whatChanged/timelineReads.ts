@@ -12,6 +12,7 @@ import { isInSpans, type Span, subtractSpans, unitedSpans } from '../../../keysp
 import { walkSpans } from '../../../keyspace/walkValues';
 import { chooseWatchedSpans } from '../../../keyspace/watchedSpans';
 import type { HistoryWrite, ReadWrites, WriteHistory, WriteSpan } from '../../../keyspace/writeHistory';
+import { decompressObject, isCompressedObject } from '../../../kubernetes/compressedStorage';
 import { ObjectReader } from '../../objectReader';
 
 /** The bytes of the writes that are kept, and those of the objects. If there are more, they are read again. */
@@ -43,8 +44,9 @@ export class TimelineReads {
     this.isCluster = source.clock !== undefined;
   }
 
-  /** As `WriteHistory.readWrites`. Later calls get the revisions of the first one. */
-  async readWrites(asked: WriteSpan, take: (write: HistoryWrite) => void): Promise<ReadWrites> {
+  /** As `WriteHistory.readWrites`, with compressed objects unpacked. Later calls get the revisions of the first one. */
+  async readWrites(asked: WriteSpan, takeUnpacked: (write: HistoryWrite) => void): Promise<ReadWrites> {
+    const take = (write: HistoryWrite) => takeUnpacked(new UnpackedWrite(write));
     const { source, read: earlier } = this;
     const span = earlier ? { ...asked, until: earlier.until } : asked;
     const known = this.writes.spans;
@@ -66,11 +68,18 @@ export class TimelineReads {
   }
 
   /**
-   * Passes the keys of some spans to `take`, in key order. The revision must be the last one of the history.
+   * Passes the keys of some spans on in key order, with compressed objects unpacked. The revision must be the last one
+   * of the history.
    * @param spans Disjoint and in key order. They include those of the earlier calls.
    * @throws as `walkSpans`.
    */
-  async readStates(spans: readonly Span[], revision: bigint, take: (keyValue: KeyValue) => void): Promise<void> {
+  async readStates(
+    spans: readonly Span[],
+    revision: bigint,
+    takeUnpacked: (keyValue: KeyValue) => void,
+  ): Promise<void> {
+    const take = (stored: KeyValue) =>
+      takeUnpacked(isCompressedObject(stored.value) ? { ...stored, value: decompressObject(stored.value) } : stored);
     const missing = subtractSpans(spans, this.states.spans);
     const merge = this.states.startMerge(missing, take, { keeps: this.isCluster });
     const reading = { revision, allowsMissingValues: true, signal: this.signal };
@@ -96,6 +105,47 @@ export class TimelineReads {
     const start = firstNotBefore(index => compareBytes(keyAt(index), key) < 0, items.length);
     const end = firstNotBefore(index => isBeforeRangeEnd(keyAt(index), rangeEnd), items.length);
     return items.slice(start, limit ? Math.min(end, start + limit) : end);
+  }
+}
+
+/** The rules search the bytes of a value, often several times. So each value is unpacked once, when it is first read. */
+class UnpackedWrite implements HistoryWrite {
+  readonly key: Uint8Array;
+  readonly id: string;
+  readonly revision: bigint;
+  readonly action: HistoryWrite['action'];
+  private unpackedValue: Uint8Array | undefined;
+  private unpackedBefore: Uint8Array | undefined;
+
+  constructor(private readonly stored: HistoryWrite) {
+    this.key = stored.key;
+    this.id = stored.id;
+    this.revision = stored.revision;
+    this.action = stored.action;
+  }
+
+  lease(): bigint {
+    return this.stored.lease();
+  }
+
+  stateBefore(): ReturnType<NonNullable<HistoryWrite['stateBefore']>> {
+    return this.stored.stateBefore?.();
+  }
+
+  value(): Uint8Array | undefined {
+    const value = this.unpackedValue ?? this.stored.value();
+    if (value && isCompressedObject(value)) {
+      this.unpackedValue = decompressObject(value);
+    }
+    return this.unpackedValue ?? value;
+  }
+
+  before(): Uint8Array | undefined {
+    const before = this.unpackedBefore ?? this.stored.before();
+    if (before && isCompressedObject(before)) {
+      this.unpackedBefore = decompressObject(before);
+    }
+    return this.unpackedBefore ?? before;
   }
 }
 

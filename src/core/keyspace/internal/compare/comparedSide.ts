@@ -108,9 +108,16 @@ const maxKeysTogether = 128;
 /** What differs between two states of a key: its value, or only whether it has a lease. */
 export type StateDifference = 'none' | 'value' | 'lease';
 
+/** What counts as a difference between two states. See `CompareOptions`. */
+interface StateRules {
+  readonly comparesLeases?: boolean;
+  readonly areSameValues?: (left: Uint8Array, right: Uint8Array) => boolean;
+}
+
 /** The IDs of leases are not compared, because each cluster and each run of a client has its own. */
-export function compareStates(left: KeyValue, right: KeyValue, comparesLeases: boolean): StateDifference {
-  if (!equalBytes(left.value, right.value)) {
+export function compareStates(left: KeyValue, right: KeyValue, rules: StateRules): StateDifference {
+  const { comparesLeases = false, areSameValues = equalBytes } = rules;
+  if (!areSameValues(left.value, right.value)) {
     return 'value';
   }
   return comparesLeases && (left.lease === 0n) !== (right.lease === 0n) ? 'lease' : 'none';
@@ -123,7 +130,7 @@ export class ValueComparison {
   constructor(
     private readonly left: ComparedSide,
     private readonly right: ComparedSide,
-    private readonly comparesLeases: boolean,
+    private readonly rules: StateRules,
   ) {}
 
   /**
@@ -148,7 +155,7 @@ export class ValueComparison {
         for (const [index, one] of left.entries()) {
           const other = right[index] as KeyValue;
           const isKnown = !one.isValueMissing && !other.isValueMissing;
-          differ.push(isKnown ? compareStates(one, other, this.comparesLeases) : undefined);
+          differ.push(isKnown ? compareStates(one, other, this.rules) : undefined);
         }
         this.size.learn(batch.length, Math.max(bytesOf(left), bytesOf(right)));
       } catch (error) {

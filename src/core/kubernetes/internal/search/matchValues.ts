@@ -59,7 +59,8 @@ export function matchValues(
     const each = isTooLargeToUnpack(content) ? undefined : found?.[index];
     if (each?.count === 0) {
       // The fields after a corrupted part are unknown.
-      const isCorrupted = content.envelope !== undefined && corruptedAt(content) !== undefined;
+      const isObject = content.envelope !== undefined || content.format === 'kubernetes-compressed';
+      const isCorrupted = isObject && corruptedAt(content) !== undefined;
       return isCorrupted || mayHideText(content) ? { ...each, isNotText: true } : each;
     }
     return each && (isSecretObject(content) || containsSecretObject(content.value)) ? { ...each, lines: [] } : each;

@@ -1,5 +1,5 @@
 import { latin1FromBytes } from '../../../base/bytes';
-import { isCompressedObject } from '../../../kubernetes/compressedStorage';
+import { decompressObject, isCompressedObject } from '../../../kubernetes/compressedStorage';
 
 /** New uids by the former ones. */
 export type UidReplacements = Pick<ReadonlyMap<string, string>, 'get' | 'size'>;
@@ -20,12 +20,16 @@ export function uidsIn(value: Uint8Array): ReadonlyMap<number, string> {
  * without being decoded.
  *
  * @param replacements The new uid by the former one, both in their usual form of 36 characters.
- * @returns the same array if the value names none of them.
+ * @returns the same array if the value names none of them. Otherwise, a compressed object is returned unpacked.
  */
-export function replaceUids(value: Uint8Array, replacements: UidReplacements): Uint8Array {
-  // Compressed bytes can contain a uid literally, and replacing it would break their checksum.
-  if (replacements.size === 0 || value.length < uidLength || isCompressedObject(value)) {
-    return value;
+export function replaceUids(stored: Uint8Array, replacements: UidReplacements): Uint8Array {
+  if (replacements.size === 0) {
+    return stored;
+  }
+  const value = decompressObject(stored);
+  // A frame that cannot be unpacked can contain a uid literally, and replacing it would break its checksum.
+  if (value.length < uidLength || isCompressedObject(value)) {
+    return stored;
   }
   const text = latin1FromBytes(value);
   let replaced: Buffer | undefined;
@@ -36,5 +40,5 @@ export function replaceUids(value: Uint8Array, replacements: UidReplacements): U
       replaced.write(replacement, index, 'latin1');
     }
   }
-  return replaced ?? value;
+  return replaced ?? stored;
 }
