@@ -59,7 +59,8 @@ describe('kubernetes encode: one scalar changed', function () {
     for (const [release, objects] of await kubernetesTestData(this)) {
       for (const { name, protobuf } of release === newestTestData ? [] : objects) {
         const typed = typedObject(protobuf);
-        const places = typed ? [...scalarPlaces(typed.type, typed.object)] : [];
+        // A field that a later release has added prints as null, and has no bytes to change.
+        const places = typed ? [...scalarPlaces(typed.type, typed.object)].filter(({ value }) => value !== null) : [];
         for (let count = 0; typed && count < 5 && places.length > 0; count++) {
           assertOneChange(typed, random.pick(places), 'json', `${release} ${name}`);
           edits++;
