@@ -81,6 +81,15 @@ describe('the check before an upgrade of Kubernetes in words', () => {
     assert.equal((await viewOf(ordinary, { release: '1.38', current: '1.38' })).view.verdict.level, 'good');
   });
 
+  it('has no verdict for a release before that of the nodes', async () => {
+    const { verdict } = (await viewOf(ordinary, { release: '1.33', current: '1.38' })).view;
+    assert.deepEqual(
+      [verdict.level, verdict.sentence],
+      ['warning', 'It is unknown whether Kubernetes 1.33 can read all objects'],
+    );
+    assert.match(verdict.detail, /^The nodes run 1\.38\./);
+  });
+
   it('offers the next release first, even beyond the tables, and none before that of the nodes', () => {
     assert.deepEqual(listKubernetesTargets('1.35'), ['1.36', '1.38', '1.37', '1.35']);
     assert.deepEqual(listKubernetesTargets('1.38'), ['1.39', '1.38']);

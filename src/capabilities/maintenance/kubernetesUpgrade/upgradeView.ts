@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import { isUnknownKubernetesRelease } from '#core/inspection/kubernetesReleases';
+import { isUnknownKubernetesRelease, minorRelease } from '#core/inspection/kubernetesReleases';
 import type { StoredResource } from '#core/inspection/storedVersions';
 import { buildTable } from '#report/buildTable';
 import { about } from '#report/buttons';
@@ -123,12 +123,23 @@ export function checkGaps(check: UpgradeCheck): readonly string[] {
     stored.hasUncompared &&
       l10n.t('Some custom resources were not checked, because their definitions are too many or cannot be read.'),
     isTooNew(check) && newestKubernetesText(),
+    describeDowngrade(check),
   ]);
 }
 
 /** A cluster that is newer than the tables can have objects in API versions that they lack, whatever the target is. */
 function isTooNew({ stored, current }: UpgradeCheck): boolean {
   return presentItems([stored.release, current]).some(isUnknownKubernetesRelease);
+}
+
+/** The tables say when an API version has ended, but not when it began. Returns undefined unless it is a downgrade. */
+function describeDowngrade({ stored: { release }, current }: UpgradeCheck): string | undefined {
+  return current !== undefined && minorRelease(release) < minorRelease(current)
+    ? l10n.t('The nodes run {current}. etcdscope does not know which of their objects are too new for {release}.', {
+        current,
+        release,
+      })
+    : undefined;
 }
 
 /** Returns the worst thing that is true. */
@@ -176,15 +187,16 @@ function decideVerdict(
       detail: l10n.t('The API server cannot read them, in this release or any other.'),
     };
   }
+  const unknownSentence = l10n.t('It is unknown whether Kubernetes {release} can read all objects', { release });
   if (isTooNew(check)) {
-    return {
-      level: 'warning',
-      sentence: l10n.t('It is unknown whether Kubernetes {release} can read all objects', { release }),
-      detail: [
-        newestKubernetesText(),
-        l10n.t('No object has an API version that is known to be unreadable. Update etcdscope, and check again.'),
-      ].join(' '),
-    };
+    const advice = l10n.t(
+      'No object has an API version that is known to be unreadable. Update etcdscope, and check again.',
+    );
+    return { level: 'warning', sentence: unknownSentence, detail: `${newestKubernetesText()} ${advice}` };
+  }
+  const downgrade = describeDowngrade(check);
+  if (downgrade !== undefined) {
+    return { level: 'warning', sentence: unknownSentence, detail: downgrade };
   }
   if (unknown.length > 0) {
     return {
