@@ -83,7 +83,7 @@ export class CompressedWrites {
     }
     const sealed = await codec
       .stored(key, plaintext, value)
-      .catch(error => void throwUnless(error, 'encryption.kmsRequired'));
+      .catch(error => void throwUnless(error, 'encryption.kmsRequired', 'encryption.keyMissing'));
     return sealed && isEncryptedAtRest(sealed) ? sealed : value;
   }
 

@@ -8,7 +8,10 @@ export interface ValueCodec {
   plaintextOf(key: Uint8Array, value: Uint8Array): Promise<Uint8Array>;
   /** Returns true for a compressed object, also inside an encryption that can be decrypted. */
   isCompressed(key: Uint8Array, value: Uint8Array): Promise<boolean>;
-  /** Returns what to store for a changed plaintext, encrypted as `former` is. */
+  /**
+   * Returns what to store for a changed plaintext, encrypted as `former` is.
+   * @throws EtcdscopeError `encryption.keyMissing` or `encryption.kmsRequired` if it cannot be encrypted.
+   */
   stored(key: Uint8Array, plaintext: Uint8Array, former: Uint8Array): Promise<Uint8Array>;
 }
 

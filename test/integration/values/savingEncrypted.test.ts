@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { parse } from 'yaml';
 import type { Protection } from '#capabilities/encryption/shared/atRestValues';
+import { valueCodec } from '#capabilities/encryption/shared/connectionCodec';
 import { ConnectionVaults } from '#capabilities/encryption/shared/vaultsByConnection';
 import { bytesFromText, textFromBytes } from '#core/base/bytes';
 import { Emitter } from '#core/base/emitter';
@@ -17,6 +18,7 @@ import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { renderYaml } from '#core/kubernetes/renderValue';
+import { changedValue } from '#core/writes/valueCodec';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { startKmsPlugin, type TestKmsPlugin } from '#test/support/kmsPlugin';
@@ -394,6 +396,14 @@ describe('documents of encrypted values', function () {
       configure({ encryptionConfigurationFile: undefined });
       const { protection } = await vaults.open(targetOf(key), value);
       assert.equal(protection?.kind === 'opened' && protection.canSeal, false);
+    });
+
+    it('are never written back in plaintext by a change that has no file to encrypt them with', async () => {
+      const { key, value } = await secretUnderPlugin();
+      configure({ encryptionConfigurationFile: undefined });
+      const codec = valueCodec({ atRest: vaults }, targetOf(key).connectionId);
+      const changing = changedValue(codec, { key, value }, plaintext => Uint8Array.from(plaintext));
+      await assert.rejects(changing, thrown => hasCode(thrown, 'encryption.keyMissing'));
     });
 
     it('cost whoever opens many no more calls than they have', async () => {

@@ -23,6 +23,11 @@ export function valueCodec(
       isEncryptedAtRest(value) ? (await open(key, value)).isCompressed === true : isCompressedObject(value),
     stored: async (key, plaintext, former) => {
       const { protection } = await open(key, former);
+      if (protection?.kind === 'opened' && !protection.canSeal) {
+        // A KMS plugin decrypts without a configuration, but only a configuration says how to encrypt.
+        const { provider, version, keyName } = protection;
+        throw new EtcdscopeError('encryption.keyMissing', { provider, version, keyName, reason: 'noConfiguration' });
+      }
       const options = { keepsKey: true, replaces: protection };
       return (await atRest.seal({ connectionId, key }, plaintext, options)).value;
     },
