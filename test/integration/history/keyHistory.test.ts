@@ -17,6 +17,24 @@ const namespace = (uid: string) =>
 describe('the history of a key in several sources', function () {
   this.timeout(60_000);
 
+  it('does not date a deletion by the creation time of the object that was restored after it', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const store = await open();
+      const name = '/registry/configmaps/shop/web';
+      const metadata = {
+        name: 'web',
+        namespace: 'shop',
+        managedFields: [{ manager: 'helm', time: '2020-01-02T03:04:05Z' }],
+      };
+      const value = bytesFromText(JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata }));
+      await store.put(bytesFromText(name), value);
+      await store.delete(bytesFromText(name));
+      await store.put(bytesFromText(name), value);
+      const { stdout } = await runCommandLine(['history', name, `--endpoints=${etcd.endpoints}`]);
+      assert.match(stdout, /2020-01-02.*new ConfigMap/);
+      assert.doesNotMatch(/^.*deleted$/m.exec(stdout)?.[0] ?? assert.fail(stdout), /2020/);
+    }));
+
   it('says what a compaction has hidden, and names no writer for the sum of the writes since a backup', () =>
     withEtcd({}, async ({ etcd, open }) => {
       const store = await open();

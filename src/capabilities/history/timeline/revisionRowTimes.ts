@@ -70,9 +70,11 @@ const maxDistance = 20;
 /** A write is between its neighbors, whose times can be known. */
 function fillBetweenNeighbors(rows: readonly RevisionRow[]): void {
   const times = rows.map(row => spanOf(row));
+  // A restored object has the time of its first creation, which can be long before the writes that precede the restore.
+  const ends = times.map((time, index) => (time?.isOpenEnded || rows[index]?.canBeRestore ? undefined : time?.to));
   for (const [index, row] of rows.entries()) {
     const from = times.slice(index + 1, index + maxDistance).find(Boolean)?.from;
-    const to = times.slice(Math.max(0, index - maxDistance), index).findLast(time => time && !time.isOpenEnded)?.to;
+    const to = ends.slice(Math.max(0, index - maxDistance), index).findLast(end => end !== undefined);
     row.time ??= !times[index] && from !== undefined && to !== undefined && from <= to ? { from, to } : undefined;
   }
 }
