@@ -145,7 +145,10 @@ describe('a restore plan in words', () => {
       ],
       ['rke2', /systemctl stop rke2-server &&\n.*rke2-killall\.sh" &&/],
       ['openshift', /static_kuberesources.*cluster-restore\.sh "\$work"/s],
-      ['talos', /echo ETCD.*copy \/var\/lib\/etcd.*deletes all of \/var.*reset --graceful=false/s],
+      [
+        'talos',
+        /What You Lose.*all of \/var on each.*echo ETCD.*copy \/var\/lib\/etcd.*deletes all of \/var.*reset --graceful=false/s,
+      ],
     ] as const) {
       assert.match(textOf({ system }), expected);
       assert.match(textOf({ system }), /not run on that system/);

@@ -248,14 +248,15 @@ function verdict({ cluster, isCertain, system, hasKubernetes }: ClusterRestoreGu
   };
 }
 
-function lossSection({ cluster, description }: ClusterRestoreGuide): ReportSection {
+function lossSection({ cluster, description, system }: ClusterRestoreGuide): ReportSection {
   const { revision } = description.status;
   const lost = (cluster?.revision ?? revision) - revision;
   const isSame = cluster !== undefined && !cluster.isOther && lost === 0n;
   const text = describeLoss(cluster, revision, lost, isSame);
+  const { alsoLost } = describeSystem(system);
   return {
     title: l10n.t('What You Lose'),
-    findings: [
+    findings: presentItems<ReportFinding>([
       {
         level: isSame ? 'information' : 'warning',
         title: text,
@@ -268,7 +269,8 @@ function lossSection({ cluster, description }: ClusterRestoreGuide): ReportSecti
         commands: [],
         action: { id: 'compareWith', label: l10n.t('Compare With…') },
       },
-    ],
+      alsoLost !== undefined && { level: 'warning', title: alsoLost, items: [], paragraphs: [], commands: [] },
+    ]),
   };
 }
 

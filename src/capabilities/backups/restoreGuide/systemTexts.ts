@@ -15,6 +15,8 @@ export interface SystemText {
   readonly description?: string;
   /** What a restore requires besides the snapshot. */
   readonly needs: string;
+  /** What a restore deletes besides the newer keys. */
+  readonly alsoLost?: string;
   /** They replace the usual texts of a restore. */
   readonly phases?: Partial<Record<RestorePhase, PhaseText>>;
   readonly lastStep?: PhaseText;
@@ -84,7 +86,10 @@ const systemTexts: Readonly<Record<System, () => SystemText>> = {
     },
   }),
   talos: () => ({
-    needs: l10n.t('On new machines, the former secrets of the cluster.'),
+    needs: l10n.t('On new machines, the former secrets of the cluster: its secrets.yaml or its machine configuration.'),
+    alsoLost: l10n.t(
+      'Unless etcd has its own partition, all of /var on each control plane node, with its local volumes.',
+    ),
     phases: {
       prepare: {
         title: l10n.t('Check each node, and copy its data and its log'),
