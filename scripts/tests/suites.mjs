@@ -70,7 +70,7 @@ const suites = [
   ),
   mocha('unit', { quick: withoutSlow, needs: ['package', 'build'], load: loads.computing }),
   mocha('translations', { quick: { except: 'are complete' }, needs: ['build'], load: loads.waiting }),
-  controlPlane('1.34', []),
+  controlPlane('1.34', [], { except: '@newKubernetes' }),
   controlPlane('1.38', ['kubernetes-1.38']),
   mocha('nodes', { needs: ['build', 'etcd-3.5', 'node-disks'], load: loads.all, maxProcesses: 1 }, 600_000),
   integration('3.5', { quick: { ...withoutSlow, paths: quickPaths, maxProcesses: 3 } }),
@@ -141,9 +141,10 @@ function integration(version, options) {
 }
 
 /** The controllers and the scheduler are those of 1.34 for each release of the API server. @returns {Suite} */
-function controlPlane(release, needs) {
+function controlPlane(release, needs, selection) {
   return mocha(`control-plane-${release}`, {
     folder: 'controlPlane',
+    selection,
     needs: ['build', 'etcd-3.5', 'kubernetes', ...needs],
     load: loads.servers,
     environment: { ETCDSCOPE_KUBERNETES: release },

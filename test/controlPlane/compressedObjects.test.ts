@@ -52,7 +52,7 @@ function assertAllRight(wrong: readonly string[], total: number): void {
   assert.equal(wrong.length, 0, `${total - wrong.length} of ${total} are right.\n${wrong.slice(0, 8).join('\n')}`);
 }
 
-describe('the objects that an API server of Kubernetes 1.38 has compressed', function () {
+describe('the objects that an API server of Kubernetes 1.38 has compressed @newKubernetes', function () {
   this.timeout(900_000);
   let folder: string;
   let encryption: string;
