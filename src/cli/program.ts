@@ -266,7 +266,7 @@ async function explainParseError(
   if (missing === 'value') {
     // The word is not repeated, because a value can be a secret.
     return new UsageError(
-      `A word that begins with a dash was taken for an option, and put has no such option. If it is the value or the key, write all options first, and then --:\n  ${programName} put --yes -- KEY VALUE\nYou can also give the value with --file, or through a pipe. For the options of put, add --help.`,
+      `A word that begins with a dash was taken for an option, and put has no such option. If it is the value or the key, write all options first, and then --:\n  ${programName} put OPTIONS -- KEY VALUE\nYou can also give the value with --file, or through a pipe. For the options of put, add --help.`,
     );
   }
   if (missing === 'argument') {

@@ -101,7 +101,7 @@ describe('a word that begins with a dash', () => {
     for (const value of ['-Xmx512m', '--hunter2', '-----BEGIN KEY-----\nhunter2', '- hunter2', '---']) {
       const { code, stderr } = await run('put', '/a', value, '--yes');
       assert.equal(code, 2);
-      assert.match(stderr, /put --yes -- KEY VALUE\n.* --file/);
+      assert.match(stderr, /put OPTIONS -- KEY VALUE\n.* --file/);
       assert.doesNotMatch(stderr, /-X|hunter|BEGIN/);
     }
   });
