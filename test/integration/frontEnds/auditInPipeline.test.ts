@@ -172,6 +172,6 @@ describe('the audit in a pipeline', function () {
     await writeFile(broken, 'kind: Pod\n');
     const wrongKind = await run(['--policy', '{"secrets":[]}', '--encryption-configuration', broken]);
     assert.equal(wrongKind.code, 2);
-    assert.match(wrongKind.stderr, /^The EncryptionConfiguration cannot be used\. .*\n$/);
+    assert.match(wrongKind.stderr, /^The file has no EncryptionConfiguration .*\n$/);
   });
 });

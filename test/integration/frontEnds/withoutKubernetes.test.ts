@@ -177,7 +177,7 @@ async function assertNoAdvice(
 const adviceByCommand: Readonly<Record<string, RegExp>> = {
   'load --seconds 1 --all': /In Kubernetes, the client is an API server.*kubectl get --raw \/metrics/s,
   'locks /app/config': /Kubernetes uses Lease objects instead/,
-  'upgrade-check etcd 3.7': /kubeadm 1\.37 installs.*In Kubernetes, the API server then does not respond/s,
+  'upgrade-check etcd 3.7': /kubeadm 1\.37\.0 installs.*In Kubernetes, the API server then does not respond/s,
   'upgrade-check etcd 3.6': /On kubeadm, they are in/,
 };
 
