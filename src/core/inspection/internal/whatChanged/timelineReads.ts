@@ -132,21 +132,21 @@ class UnpackedWrite implements HistoryWrite {
     return this.stored.stateBefore?.();
   }
 
-  value(): Uint8Array | undefined {
+  readonly value = (): Uint8Array | undefined => {
     const value = this.unpackedValue ?? this.stored.value();
     if (value && isCompressedObject(value)) {
       this.unpackedValue = decompressObject(value);
     }
     return this.unpackedValue ?? value;
-  }
+  };
 
-  before(): Uint8Array | undefined {
+  readonly before = (): Uint8Array | undefined => {
     const before = this.unpackedBefore ?? this.stored.before();
     if (before && isCompressedObject(before)) {
       this.unpackedBefore = decompressObject(before);
     }
     return this.unpackedBefore ?? before;
-  }
+  };
 }
 
 interface Merge<Item> {
