@@ -365,7 +365,9 @@ export class ConnectionTree implements Disposable {
 
   /** Returns true if a row stays after its deletion. A directory stays only for the deleted rows in it. */
   private mayStay(row: LevelNode): boolean {
-    return !this.dismissed.has(row) && (row.kind === 'key' || this.loadedLevel(row) !== undefined);
+    // A listing that began before the user lost a permission can have renewed the row after it was dismissed.
+    const isReadable = this.canReadAny(row.kind === 'key' ? { key: row.key } : prefixRange(row.prefix));
+    return isReadable && !this.dismissed.has(row) && (row.kind === 'key' || this.loadedLevel(row) !== undefined);
   }
 
   private pageSource(): PageSource {
