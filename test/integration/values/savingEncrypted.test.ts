@@ -304,7 +304,7 @@ describe('documents of encrypted values', function () {
     await writeFile(file, configurationText(providers.identity ?? ''));
     assert.equal(lockedBy(await open())?.code, 'encryption.keyMissing');
     await writeFile(file, 'kind: Nothing');
-    assert.equal(lockedBy(await open())?.code, 'encryption.badConfiguration');
+    assert.equal(lockedBy(await open())?.code, 'encryption.noConfiguration');
     await rm(file);
     assert.equal(lockedBy(await open())?.code, 'file.unreadable');
     configure({ encryptionConfigurationFile: undefined });

@@ -1,3 +1,5 @@
+/** Its name sorts after encryptedDocuments.test.ts, which must be the first to see the notice about backups. */
+
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '#core/base/bytes';
