@@ -1,4 +1,4 @@
-import type { WrittenPolicy } from '#core/encryption/encryptionPolicy';
+import type { WrittenPolicy } from '#core/encryption/writtenPolicy';
 
 export const connectionColors = ['red', 'orange', 'yellow', 'green', 'blue', 'purple'] as const;
 export type ConnectionColor = (typeof connectionColors)[number];

@@ -6,6 +6,7 @@ import type { Registries } from '../kubernetes/registryPath';
 import { findResources, registriesWithKeys, secretsPrefixes } from './auditableResources';
 import { wasFullyAudited } from './auditReport';
 import { groupResourceFrom, isNeverEncrypted } from './encryptionConfiguration';
+import type { WrittenPolicy } from './writtenPolicy';
 
 /**
  * Which resources must be encrypted at rest, and with which providers. Resources are named as in an
@@ -13,17 +14,6 @@ import { groupResourceFrom, isNeverEncrypted } from './encryptionConfiguration';
  * values: `secretbox`, `kms v2`. An empty list permits all of them.
  */
 export type EncryptionPolicy = Readonly<Record<string, readonly string[]>>;
-
-/** A policy as a user writes it. `"secrets": false` excludes the Secrets. */
-export type WrittenPolicy = Readonly<Record<string, readonly string[] | false>>;
-
-/** Returns true for a rule of a {@link WrittenPolicy}. Only Secrets can be excluded, because only they are implied. */
-export function isPolicyRule(resource: string, rule: unknown): rule is WrittenPolicy[string] {
-  if (rule === false) {
-    return resource === 'secrets';
-  }
-  return Array.isArray(rule) && rule.every(provider => typeof provider === 'string');
-}
 
 /** Returns the rules to judge by. Secrets must be encrypted, whatever else a policy names, unless it excludes them. */
 export function resolvePolicy(written: WrittenPolicy = {}): EncryptionPolicy {

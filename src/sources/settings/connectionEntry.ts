@@ -2,7 +2,7 @@ import { isAbsolute } from 'node:path';
 import { parseMaxAge } from '#capabilities/backups/check/maxAge';
 import { isRecord } from '#core/base/collections';
 import { parseRemotePath } from '#core/base/remotePath';
-import { isPolicyRule } from '#core/encryption/encryptionPolicy';
+import { isPolicyRule } from '#core/encryption/writtenPolicy';
 import {
   type ConnectionColor,
   type ConnectionConfiguration,

@@ -8,13 +8,8 @@ import {
   type EncryptionConfiguration,
   encryptsResource,
 } from '#core/encryption/encryptionConfiguration';
-import {
-  type EncryptionPolicy,
-  isPolicyRule,
-  policyRuleFor,
-  resolvePolicy,
-  type WrittenPolicy,
-} from '#core/encryption/encryptionPolicy';
+import { type EncryptionPolicy, policyRuleFor, resolvePolicy } from '#core/encryption/encryptionPolicy';
+import { isPolicyRule, type WrittenPolicy } from '#core/encryption/writtenPolicy';
 import { collectMembers } from '#core/health/collectMembers';
 import { settleAsFact } from '#core/health/fact';
 import { needsSshToItsNode } from '#core/health/quorum';
