@@ -89,7 +89,7 @@ export function measureMessageFit(bytes: Uint8Array, type: DescMessage, registry
     const span = spans.findLast(({ number }) => number === 1);
     const url = span ? Buffer.from(bytes.subarray(span.content, span.end)).toString() : '';
     const name = url.slice(url.lastIndexOf('/') + 1);
-    // The library writes this URL, whichever the text has (findings/protobuf-es-any-url.sh).
+    // The library writes this URL, whichever the text has (test/otherPrograms/protobuf-es-any-url.sh).
     if (url !== '' && url !== `type.googleapis.com/${name}`) {
       lose([...path, 'type_url']);
     }

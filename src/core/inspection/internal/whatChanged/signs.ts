@@ -201,7 +201,7 @@ function signOfNode(node: JsonObject): Sign | undefined {
 
 function signOfClaim(claim: JsonObject): Sign | undefined {
   // A new claim is stored without a phase, and the API server adds Pending when it reads it
-  // (findings/kubernetes-claim-phase.sh).
+  // (test/otherPrograms/kubernetes-claim-phase.sh).
   const phase = textAt(claim, 'status', 'phase');
   return phase === undefined || phase === 'Pending' || phase === 'Lost'
     ? { symptom: 'waiting', reason: phase, isPending: true }
