@@ -22,8 +22,9 @@ jobs:
       image: node:20-bookworm
       # Nodes require namespaces, and an overlay cannot be written on the container's own overlay.
       options: --init --shm-size=1g ${{ matrix.part == 'nodes' && '--privileged --volume /tmp' || '' }}
-    # With the build of their disks, the nodes take 65 minutes on two cores. Compiling Kubernetes takes 20 minutes of one.
-    timeout-minutes: ${{ (matrix.part == 'nodes' || matrix.part == 'kubernetes-1.38') && 100 || 60 }}
+    # The nodes take 93 minutes on two idle cores, and about 12 more to build their disks. A shared runner can be slower.
+    # Compiling Kubernetes takes 20 minutes of one core.
+    timeout-minutes: ${{ matrix.part == 'nodes' && 180 || matrix.part == 'kubernetes-1.38' && 100 || 60 }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
