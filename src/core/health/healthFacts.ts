@@ -322,8 +322,10 @@ export interface HealthFacts extends ClusterFacts {
   readonly authentication: Fact<AuthenticationFacts>;
   readonly consistency: Fact<ConsistencyFacts>;
   readonly compaction: Fact<CompactionFacts>;
-  /** Absent if the store contains no Kubernetes objects. */
+  /** Absent if no Kubernetes objects were found. */
   readonly kubernetes?: Fact<KubernetesFacts>;
+  /** Set if no Kubernetes objects were found, but the search for API servers ended early. */
+  readonly mayHaveKubernetes?: true;
   /**
    * The ids of the members on machines that have no Node object. Absent if etcd does not run on the nodes of the
    * Kubernetes cluster that it serves.

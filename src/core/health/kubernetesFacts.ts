@@ -19,14 +19,15 @@ import { isSecrets, readsAtOnce, Sampling } from './internal/kubernetes/sampling
 /** The maximum number of resources to check. Kubernetes has about 80, plus custom resources. */
 const maxResources = 1000;
 
-/**
- * Returns undefined if the store contains no Kubernetes objects.
- * @throws {EtcdscopeError} `cancelled`, and any error of the reader.
- */
-export async function kubernetesFacts(
-  reader: KeyspaceReader,
-  options: SamplingOptions = {},
-): Promise<KubernetesFacts | undefined> {
+export interface KubernetesSearch {
+  /** Undefined if no Kubernetes objects were found. */
+  readonly kubernetes: KubernetesFacts | undefined;
+  /** False if the search for API servers ended early. */
+  readonly isComplete: boolean;
+}
+
+/** @throws {EtcdscopeError} `cancelled`, and any error of the reader. */
+export async function findKubernetes(reader: KeyspaceReader, options: SamplingOptions = {}): Promise<KubernetesSearch> {
   // Most stores have only the usual registries, so these are measured during the search for others, until it finds one.
   let hasOthers = false;
   const [usual, { all, isComplete }] = await Promise.all([
@@ -39,7 +40,7 @@ export async function kubernetesFacts(
       }),
   ]);
   const facts = hasOthers ? all : usual;
-  return facts && { ...facts, ...(!isComplete && { hasOtherRegistries: true }) };
+  return { kubernetes: facts && { ...facts, ...(!isComplete && { hasOtherRegistries: true }) }, isComplete };
 }
 
 async function factsBelow(

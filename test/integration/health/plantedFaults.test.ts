@@ -162,6 +162,32 @@ describe('a fault among more keys than a health check reads @slow', function () 
       assert.deepEqual(misses, []);
     }));
 
+  it('does not pass an API server that hides among ten times the keys of the search', () =>
+    withEtcd({}, async ({ etcd }) => {
+      const endpoint = etcd.endpoints[0] ?? '';
+      const count = 1_000_000;
+      const value = bytesFromText('1');
+      const batches = Array.from({ length: count / 125 }, (_, batch) => batch * 125);
+      await mapAtOnce(batches, 8, async from => {
+        const puts = Array.from({ length: 125 }, (_, index) => ({ key: `/app/${from + index}/x`, value }));
+        await putTogether(endpoint, puts);
+      });
+      const registry = `/app/${choosePlace(seeds[0] ?? 0, count)}/a/b`;
+      await putTogether(endpoint, [
+        { key: `${registry}/namespaces/shop`, value: json({ apiVersion: 'v1', kind: 'Namespace' }) },
+        { key: `${registry}/secrets/shop/a`, value: plainSecret },
+      ]);
+
+      const health = (...args: string[]) =>
+        runCommandLine(['health', `--endpoints=${endpoint}`, '--only=security', ...args]);
+      const { report } = JSON.parse((await health('-o', 'json')).stdout);
+      assert.deepEqual(findMiss(report, 'secretsEncryption', 0), []);
+      const { code, stdout } = await health();
+      assert.match(stdout.split('\n\n')[0] ?? '', /Not checked: .*Encryption at rest/s);
+      assert.doesNotMatch(stdout, /EncryptionConfiguration/);
+      assert.equal(code, 0);
+    }));
+
   it('says in its first lines that there are too many Secrets, and does not fail', () =>
     withEtcd({}, async started => {
       const { fill, health } = await prepare(started);

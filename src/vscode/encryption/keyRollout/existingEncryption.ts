@@ -1,7 +1,6 @@
 import { bytesFromText } from '#core/base/bytes';
 import { hasCode } from '#core/base/errors';
-import { findRegistries } from '#core/health/findRegistries';
-import { kubernetesFacts } from '#core/health/kubernetesFacts';
+import { findKubernetes } from '#core/health/kubernetesFacts';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { walkValues } from '#core/keyspace/walkValues';
 import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
@@ -53,7 +52,7 @@ export async function findExistingEncryption(
  * @throws any error of the reader.
  */
 export async function containsEncrypted(reader: KeyspaceReader, signal: AbortSignal): Promise<boolean | undefined> {
-  const kubernetes = await kubernetesFacts(reader, { signal });
+  const { kubernetes, isComplete } = await findKubernetes(reader, { signal });
   if (kubernetes?.hasEncrypted) {
     return true;
   }
@@ -63,8 +62,5 @@ export async function containsEncrypted(reader: KeyspaceReader, signal: AbortSig
       return true;
     }
   }
-  const hasAllRegistries = kubernetes
-    ? !kubernetes.hasOtherRegistries
-    : (await findRegistries(reader, { signal })).isComplete;
-  return hasAllRegistries ? false : undefined;
+  return isComplete ? false : undefined;
 }

@@ -269,7 +269,9 @@ export function secretsText({
       : l10n.t('At least {plaintext} of {count} Secrets are stored in plaintext ({sampled} were checked)', counts);
   }
   if (hasOtherRegistries) {
-    return l10n.t('There can be Secrets of API servers that were not found');
+    return count === 0
+      ? l10n.t('Not all keys were searched for Secrets of Kubernetes')
+      : l10n.t('There can be Secrets of API servers that were not found');
   }
   if (count === 0) {
     return l10n.t('There are no Secrets');

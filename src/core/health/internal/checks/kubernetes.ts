@@ -30,11 +30,17 @@ export const secretsEncryption = defineKeyCheck({
   threatensService: false,
   isLasting: true,
   endsFinding: () => false,
-  evaluate: ({ kubernetes }): KeyResult<SecretsEncryptionMeasures> | undefined =>
-    check(kubernetes, ({ secrets: { count, sampled, plaintext }, hasEncrypted, hasOtherRegistries }) => ({
+  evaluate: ({ kubernetes, mayHaveKubernetes, isLight }): KeyResult<SecretsEncryptionMeasures> | undefined => {
+    // This is no warning, unlike Secrets that were left unread: most such stores have no Kubernetes at all.
+    if (mayHaveKubernetes && !isLight) {
+      const measured = { count: 0, sampled: 0, plaintext: 0, hasEncrypted: false, hasOtherRegistries: true } as const;
+      return { status: 'unknown', measured };
+    }
+    return check(kubernetes, ({ secrets: { count, sampled, plaintext }, hasEncrypted, hasOtherRegistries }) => ({
       ...passedIfSeen(plaintext > 0 ? 'critical' : 'ok', sampled >= count && !hasOtherRegistries),
       measured: { count, sampled, plaintext, hasEncrypted, ...(hasOtherRegistries && { hasOtherRegistries }) },
-    })),
+    }));
+  },
 });
 
 interface EventsShareMeasures {

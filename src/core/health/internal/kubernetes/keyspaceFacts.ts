@@ -16,8 +16,8 @@ import { largestField } from '../../../kubernetes/largestField';
 import { registryPrefixes } from '../../../kubernetes/registryPath';
 import type { Deadline } from '../../deadline';
 import { type Fact, settleAsFact } from '../../fact';
-import type { HealthFacts, KubernetesFacts, LargeObject, ResourceFacts, ValueSizeFacts } from '../../healthFacts';
-import { kubernetesFacts } from '../../kubernetesFacts';
+import type { HealthFacts, LargeObject, ResourceFacts, ValueSizeFacts } from '../../healthFacts';
+import { findKubernetes, type KubernetesSearch } from '../../kubernetesFacts';
 import { membersWithoutNode } from '../../membersWithoutNode';
 import { nearRequestLimit } from '../../thresholds';
 import { deadWebhooks } from './deadWebhooks';
@@ -30,8 +30,7 @@ const shareForSampling = 0.5;
 
 export interface SampledKeyspace {
   readonly reader: KeyspaceReader;
-  /** The value is undefined if the store contains no Kubernetes objects. */
-  readonly kubernetes: Fact<KubernetesFacts | undefined>;
+  readonly search: Fact<KubernetesSearch>;
   readonly otherPrefixes: Fact<readonly ResourceFacts[]>;
   readonly valueSizes: Fact<ValueSizeFacts>;
 }
@@ -58,16 +57,16 @@ export async function sampleKeyspace(
 ): Promise<SampledKeyspace> {
   const enough = deadline.usedShare + (1 - deadline.usedShare) * shareForSampling;
   const isOver = () => !isCopy && deadline.usedShare > enough;
-  const measuring = settleAsFact(kubernetesFacts(reader, { signal, isOver, forSecrets }));
-  const registries = measuring.then(({ value }) => value?.prefixes ?? []);
-  const [kubernetes, others, sizes] = await Promise.all([
+  const measuring = settleAsFact(findKubernetes(reader, { signal, isOver, forSecrets }));
+  const registries = measuring.then(({ value }) => value?.kubernetes?.prefixes ?? []);
+  const [search, others, sizes] = await Promise.all([
     measuring,
     settleAsFact(otherPrefixes(reader, registries, { signal, isOver })),
-    measuring.then(({ value }) => settleAsFact(valueSizes(reader, value, { signal, isOver, maxBytes }))),
+    measuring.then(({ value }) => settleAsFact(valueSizes(reader, value?.kubernetes, { signal, isOver, maxBytes }))),
   ]);
   // Without the registries, Kubernetes is among the others.
-  const { problem } = kubernetes;
-  return { reader, kubernetes, otherPrefixes: problem ? { problem } : others, valueSizes: sizes };
+  const { problem } = search;
+  return { reader, search, otherPrefixes: problem ? { problem } : others, valueSizes: sizes };
 }
 
 /** Adds the sampled facts to those of the members. */
@@ -76,32 +75,33 @@ export async function withKeyspace(
   sampled: SampledKeyspace | UnsampledKeyspace,
   signal?: AbortSignal,
 ): Promise<HealthFacts> {
-  if (!('kubernetes' in sampled)) {
+  if (!('search' in sampled)) {
     const registries = registryPrefixes.map(registry => `${registry}/`);
     return { ...known, compaction: await withAge(known.compaction, sampled.reader, registries, signal) };
   }
-  const { kubernetes, reader } = sampled;
+  const { search, reader } = sampled;
   const facts = { ...known, valueSizes: sampled.valueSizes, otherPrefixes: sampled.otherPrefixes };
-  if (kubernetes.problem) {
-    return { ...facts, kubernetes: { problem: kubernetes.problem } };
+  if (search.problem) {
+    return { ...facts, kubernetes: { problem: search.problem } };
   }
-  if (!kubernetes.value) {
-    return facts;
+  const { kubernetes, isComplete } = search.value;
+  if (!kubernetes) {
+    return isComplete ? facts : { ...facts, mayHaveKubernetes: true };
   }
-  const [registry] = kubernetes.value.prefixes;
-  const registries = kubernetes.value.prefixes.map(prefix => prefix.slice(0, -1));
+  const [registry] = kubernetes.prefixes;
+  const registries = kubernetes.prefixes.map(prefix => prefix.slice(0, -1));
   const [{ value: withoutNode }, compaction, apis, sizes, webhooks, since] = await Promise.all([
     // Not permitted for every user.
     settleAsFact(membersWithoutNode(reader, known.members, { ...(registry && { registry }), signal })),
-    withAge(facts.compaction, reader, kubernetes.value.prefixes, signal),
+    withAge(facts.compaction, reader, kubernetes.prefixes, signal),
     settleAsFact(unavailableApis(reader, registries, { signal })),
     withLargestFields(sampled.valueSizes, reader, signal),
-    known.isLight ? undefined : settleAsFact(deadWebhooks(reader, kubernetes.value.prefixes, { signal })),
+    known.isLight ? undefined : settleAsFact(deadWebhooks(reader, kubernetes.prefixes, { signal })),
     settleAsFact(readOldestRegistration(reader, registries, signal)),
   ]);
   return {
     ...facts,
-    kubernetes: { value: kubernetes.value },
+    kubernetes: { value: kubernetes },
     ...(withoutNode && { membersWithoutNode: withoutNode }),
     unavailableApis: apis,
     ...(webhooks && { webhooks }),

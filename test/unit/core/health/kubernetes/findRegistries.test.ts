@@ -8,7 +8,7 @@ import { policyPrefixes } from '#core/encryption/encryptionPolicy';
 import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
 import { findRegistries, hasKubernetesRegistry } from '#core/health/findRegistries';
 import { valueSizes } from '#core/health/internal/kubernetes/valueSizes';
-import { kubernetesFacts } from '#core/health/kubernetesFacts';
+import { findKubernetes } from '#core/health/kubernetesFacts';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { healthFacts, statusOf } from '#test/support/healthFacts';
 import { MemoryReader } from '#test/support/memoryReader';
@@ -98,7 +98,7 @@ describe('finding the API servers of a store', () => {
     const report = await auditEncryption(reader, { ...(await policyPrefixes(reader, policy, registries)), policy });
     const { isMet, isViolated } = report.policy ?? {};
     assert.deepEqual([isMet, isViolated, report.verdict.severity], [false, false, 'warning']);
-    const kubernetes = await kubernetesFacts(reader);
+    const { kubernetes } = await findKubernetes(reader);
     assert.ok(kubernetes);
     const facts = healthFacts({ kubernetes: { value: kubernetes } });
     assert.equal(statusOf(facts, 'secretsEncryption'), 'unknown');
@@ -141,7 +141,7 @@ describe('finding the API servers of a store', () => {
       '/tenant-a/secrets/shop/web',
       '/tenant-a/services/specs/shop/web',
     );
-    const facts = await kubernetesFacts(reader);
+    const { kubernetes: facts } = await findKubernetes(reader);
     assert.deepEqual(facts?.prefixes, ['/tenant-a/', '/registry/']);
     assert.deepEqual(facts.resources.map(({ resource }) => resource).sort(), [
       'namespaces',
@@ -159,8 +159,8 @@ describe('finding the API servers of a store', () => {
     const images = many(800, index => `/openshift.io/images/image-${index}`);
     const secrets = many(25, index => `/kubernetes.io/secrets/shop/secret-${index}`);
     const groups = many(1100, index => `/kubernetes.io/a${index}.example.com/widgets/shop/one`);
-    const { secrets: found } = (await kubernetesFacts(readerOf(...images, ...secrets, ...groups))) ?? {};
-    assert.deepEqual(found, { count: 25, sampled: 25, plaintext: 25, revision: 2n });
+    const { kubernetes } = await findKubernetes(readerOf(...images, ...secrets, ...groups));
+    assert.deepEqual(kubernetes?.secrets, { count: 25, sampled: 25, plaintext: 25, revision: 2n });
   });
 });
 

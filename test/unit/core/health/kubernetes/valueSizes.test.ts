@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
 import { valueSizes } from '#core/health/internal/kubernetes/valueSizes';
-import { kubernetesFacts } from '#core/health/kubernetesFacts';
+import { findKubernetes } from '#core/health/kubernetesFacts';
 import { type KeyChange, MemoryReader } from '#test/support/memoryReader';
 
 const kibibyte = 1024;
@@ -23,7 +23,7 @@ function cluster(): MemoryReader {
 }
 
 async function examine(reader: MemoryReader, options: Parameters<typeof valueSizes>[2] = {}) {
-  const { largest, ...counts } = await valueSizes(reader, await kubernetesFacts(reader), options);
+  const { largest, ...counts } = await valueSizes(reader, (await findKubernetes(reader)).kubernetes, options);
   return { ...counts, largest: largest.map(({ key, resource, size }) => [textFromBytes(key), resource, size]) };
 }
 
@@ -51,7 +51,7 @@ describe('the sizes of values', () => {
 
   it('are those outside the registry and of samples if the registry is large, and say so', async () => {
     const reader = cluster();
-    const { sampled = 0 } = (await kubernetesFacts(reader))?.resources[0] ?? {};
+    const { sampled = 0 } = (await findKubernetes(reader)).kubernetes?.resources[0] ?? {};
     const { count, examined, largest } = await examine(reader, { maxBytes: 1500 * kibibyte });
     assert.deepEqual([count, examined], [403, 3 + sampled]);
     assert.ok(sampled > 0 && sampled < 400);
