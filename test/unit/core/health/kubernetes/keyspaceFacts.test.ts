@@ -19,11 +19,12 @@ describe('the samples of a light health check', () => {
       });
       return round;
     };
-    const { kubernetes, valueSizes } = await sampleKeyspace(reader, new Deadline(3_600_000), undefined, {
+    const { search, valueSizes } = await sampleKeyspace(reader, new Deadline(3_600_000), undefined, {
       maxBytes: 256 * 1024,
     });
     assert.equal(valueSizes.value?.count, 707);
-    assert.ok(kubernetes.value?.isComplete && kubernetes.value.resources.every(({ sampled }) => sampled > 0));
+    const kubernetes = search.value?.kubernetes;
+    assert.ok(kubernetes?.isComplete && kubernetes.resources.every(({ sampled }) => sampled > 0));
     assert.ok(rounds <= 15 && reader.work.calls <= 65, `${reader.work.calls} calls in ${rounds} rounds`);
   });
 });
