@@ -88,10 +88,8 @@ export { findLocks, type Lock, type Locks } from './keyspace/locks';
 export type { KeyPermission } from './keyspace/readableKeyspace';
 export { sampleKeys } from './keyspace/sampleKeys';
 export { searchKeys } from './keyspace/searchKeys';
-export type { AtRestNames } from './kubernetes/atRestLabel';
 export { corruptedAt } from './kubernetes/corruptedValue';
-export type { UnknownField } from './kubernetes/decodedValue';
-export { type DecodedValue, type LayerKind, layersText, type ValueFormat } from './kubernetes/decodedValue';
+export type { AtRestNames, DecodedValue, UnknownField, ValueFormat } from './kubernetes/decodedValue';
 export { decodeValue, decodeValueMetadata } from './kubernetes/decodeValue';
 export type { Problem, ProblemCode } from './kubernetes/decodingProblem';
 export {
@@ -115,6 +113,7 @@ export { hasLostLastFinalizer, hasLostNamespaceFinalizer } from './kubernetes/fi
 export type { Creation } from './kubernetes/internal/create/createdObject';
 export { type EditOptions, encodeEdit, encodeNew } from './kubernetes/internal/encode/encodeEdit';
 export type { EditLanguage } from './kubernetes/internal/encode/readYamlText';
+export { type LayerKind, layersText } from './kubernetes/internal/layers/layer';
 export { isJsonObject, type JsonObject, type JsonValue } from './kubernetes/json';
 export { type Manifest, ManifestList, manifestOf, type Omission, type OmissionReason } from './kubernetes/manifests';
 export { type MergedChanges, mergeChanges } from './kubernetes/mergeChanges';
@@ -155,8 +154,6 @@ export {
 export { type HexOptions, renderHex } from './kubernetes/renderHex';
 export { type RenderOptions, renderJson, renderYaml } from './kubernetes/renderValue';
 export { knownKinds } from './kubernetes/schema';
-export { containsSecretObject, isSecretByName } from './kubernetes/secretObjects';
-export { namesSecret } from './kubernetes/shownValue';
 export { decodeContent, isTooLargeToUnpack, packLike, packValue, unpackValue } from './kubernetes/unpackValue';
 export { parseFieldQuery } from './kubernetes/valueQuery';
 export type { WireField } from './kubernetes/wireStructure';

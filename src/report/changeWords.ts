@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import type { AtRestNames } from '#core/kubernetes/atRestLabel';
 import type { AuditUser } from '#core/kubernetes/auditLog';
+import type { AtRestNames } from '#core/kubernetes/decodedValue';
 import type { DescribedChange, ValueChange } from '#core/kubernetes/describeChange';
 import type { FieldChange } from '#core/kubernetes/fieldChange';
 import type { FieldChanges } from '#core/kubernetes/fieldChanges';

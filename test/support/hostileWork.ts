@@ -61,9 +61,10 @@ import { cursorAt } from '#core/kubernetes/proposals';
 import { describeStoredKey } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { isSecretText } from '#core/kubernetes/secretKeys';
 import { isSecretName } from '#core/kubernetes/secretNames';
-import { definesSecretValues } from '#core/kubernetes/secretObjects';
-import { isSecretText, shownMessage } from '#core/kubernetes/shownValue';
+import { containsSecret } from '#core/kubernetes/secretText';
+import { shownMessage } from '#core/kubernetes/shownValue';
 import { outlineOfText } from '#core/kubernetes/textOutline';
 import { maxAtOnce, maxRenderedAtOnce } from '#core/kubernetes/textThread';
 import { unpackValue } from '#core/kubernetes/unpackValue';
@@ -127,7 +128,7 @@ function attempt(work: () => unknown): unknown {
 export const workOnTexts: readonly HostileWork<string>[] = [
   { name: 'outline', run: outlineOfText },
   { name: 'credentials', run: text => [credentialsIn(text), isSecretName(text), replaceOpaque(text, text, () => '')] },
-  { name: 'definition of a Secret', run: text => definesSecretValues(`${text} kind: Secret ${text}`) },
+  { name: 'definition of a Secret', run: text => containsSecret(`${text} kind: Secret ${text}`, 'manifestValues') },
   { name: 'secret text', run: text => isSecretText(bytesFromText('/a'), text, registryPrefixes) },
   { name: 'message of an Event', run: text => shownMessage(text, [text.slice(0, 8)]) },
   {

@@ -3,11 +3,10 @@ import { textFromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { yieldIfDue } from '#core/base/eventLoop';
 import { hostNamesIn } from '#core/keyspace/hostNames';
-import { credentialsIn } from '#core/kubernetes/credentials';
 import type { MessageType, MessageTypeOf } from '#core/kubernetes/messageType';
 import { type EtcdPrefixes, registryOfKey } from '#core/kubernetes/registryPath';
-import { isSecretByName } from '#core/kubernetes/secretObjects';
-import { namesSecret } from '#core/kubernetes/shownValue';
+import { isSecretByName } from '#core/kubernetes/secretKeys';
+import { containsSecret, credentialsIn } from '#core/kubernetes/secretText';
 import { textOfMessageInThread } from '#core/kubernetes/textThread';
 import { decodeContent, isTooLargeToUnpack } from '#core/kubernetes/unpackValue';
 import type { PlannedChange } from '#core/writes/changePlan';
@@ -65,7 +64,7 @@ export async function hostNotes(
 }
 
 function findHostNames(text = ''): readonly string[] {
-  return hostNamesIn(withoutCredentials(text), { urlsOnly: namesSecret(text) });
+  return hostNamesIn(withoutCredentials(text), { urlsOnly: containsSecret(text, 'file') });
 }
 
 /**

@@ -11,8 +11,8 @@ import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { Lease } from '#core/etcd/leases';
 import { keyText } from '#core/keyspace/keyText';
 import { findLocks, isElectionLock, type Lock } from '#core/keyspace/locks';
-import { isSecretByName } from '#core/kubernetes/secretObjects';
-import { holdsCredential, namesSecret } from '#core/kubernetes/shownValue';
+import { isSecretByName } from '#core/kubernetes/secretKeys';
+import { containsSecret } from '#core/kubernetes/secretText';
 import { type KubernetesPresence, withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { numberText, shortened } from '#report/messageText';
 import type { Source } from '../source';
@@ -127,7 +127,7 @@ async function readLease(store: EtcdReader, id: bigint, options: CallOptions): P
 
 function nameIn(value: Uint8Array): string | undefined {
   const text = value.length > maxNameLength ? undefined : textFromBytes(value)?.trim();
-  return text && !namesSecret(text) && !holdsCredential(text) && !/[^\P{Cc}\t\n\r]/u.test(text)
+  return text && !containsSecret(text, 'file') && !containsSecret(text, 'field') && !/[^\P{Cc}\t\n\r]/u.test(text)
     ? text.replaceAll(/\s+/g, ' ')
     : undefined;
 }

@@ -6,7 +6,7 @@ import { searchValues } from '#core/inspection/searchValues';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { currentRevision } from '#core/keyspace/readKey';
-import { hasOpaque } from '#core/kubernetes/opaqueText';
+import { hasOpaque } from '#core/kubernetes/secretText';
 import { hasSecretInThread } from '#core/kubernetes/textThread';
 import type { FoundLine } from '#core/kubernetes/valueQuery';
 import { type FieldQueryProblem, fieldQueryOrProblem, type ValueQuery } from '#core/kubernetes/valueQuery';

@@ -48,3 +48,8 @@ export function startsOfLines(text: string): number[] {
   }
   return starts;
 }
+
+/** Returns true if a text has more than one line. */
+export function hasLines(text: string): boolean {
+  return text.slice(0, -1).includes('\n');
+}

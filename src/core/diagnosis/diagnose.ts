@@ -5,7 +5,7 @@
 
 import { groupBy } from '../base/collections';
 import type { MemberState } from '../health/memberState';
-import { hideCredentials } from '../kubernetes/hideCredentials';
+import { hideCredentials } from '../kubernetes/secretText';
 import type { NodeProfile } from '../nodes/nodeProfile';
 import type { DiagnosedCluster } from './diagnosedCluster';
 import type { DiagnosticFile } from './diagnosticFile';

@@ -2,7 +2,7 @@
  * The envelope of a value that the API server encrypted before storing it (k8s.io/apiserver,
  * pkg/storage/value/encrypt).
  */
-import type { AtRestNames } from '../kubernetes/atRestLabel';
+import type { AtRestNames } from '../kubernetes/decodedValue';
 
 export interface EncryptedObject {
   readonly encryptedData: Uint8Array;

@@ -1,11 +1,6 @@
 import { bytesFromText } from '../base/bytes';
-import {
-  type AtRestNames,
-  atRestPrefix,
-  listKeyNamePlaces,
-  type NamePlaces,
-  readAtRestNames,
-} from '../kubernetes/atRestLabel';
+import { atRestPrefix, listKeyNamePlaces, type NamePlaces, readAtRestNames } from '../kubernetes/atRestLabel';
+import type { AtRestNames } from '../kubernetes/decodedValue';
 import {
   type AtRestEnvelope,
   aesBlockLength,

@@ -2,11 +2,11 @@ import { latin1FromBytes } from '../base/bytes';
 import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { decodePartly } from '../kubernetes/decodeValue';
 import { selectFields } from '../kubernetes/fieldSelection';
-import { helmReleaseStart } from '../kubernetes/helmRelease';
 import { fieldAt } from '../kubernetes/json';
 import { matchesMissingField } from '../kubernetes/matchFields';
 import { hasEnvelope } from '../kubernetes/objectEnvelope';
 import { schemaTable } from '../kubernetes/schema';
+import { helmReleaseStart } from '../kubernetes/secretValue';
 import { isPacked } from '../kubernetes/unpackValue';
 import type { FieldQuery, ValueQuery } from '../kubernetes/valueQuery';
 

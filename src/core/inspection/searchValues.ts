@@ -8,7 +8,7 @@ import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
 import { decompressObject } from '../kubernetes/compressedStorage';
 import type { MessageTypeOf } from '../kubernetes/messageType';
 import { describeRegistryKey } from '../kubernetes/registryPath';
-import { isSecretByName } from '../kubernetes/secretObjects';
+import { isSecretByName } from '../kubernetes/secretKeys';
 import { matchInThread, textOfMessageInThread } from '../kubernetes/textThread';
 import type { FoundLine, ValueQuery } from '../kubernetes/valueQuery';
 import { patternOfQuery } from '../kubernetes/valueQuery';

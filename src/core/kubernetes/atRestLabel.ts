@@ -1,6 +1,7 @@
 /** The label of a value that is encrypted at rest. */
 
 import { bytesFromText, latin1FromBytes, textFromBytes } from '../base/bytes';
+import type { AtRestNames } from './decodedValue';
 import { WireReader } from './wireReader';
 
 /**
@@ -225,16 +226,6 @@ const maxKeyName = 1024;
 const maxColons = 16;
 const word = /^[!-~]+$/;
 const printable = /^[ -~]*$/;
-
-/** The names in front of an encrypted value. They are stored in plaintext. */
-export interface AtRestNames {
-  /** `aescbc`, `kms` or any other name; empty if it cannot be read. */
-  readonly provider: string;
-  /** `v1`; for kms also `v2`. */
-  readonly version: string;
-  /** The name of the key in the EncryptionConfiguration; for kms, the name of the plugin. */
-  readonly keyName: string;
-}
 
 /**
  * The offset at which each name of an encrypted value ends. If there is a problem, all names that could not be read end

@@ -1,10 +1,3 @@
-/**
- * The tables that kubectl prints for built-in resources, as the API server of Kubernetes 1.38 makes them.
- * test/controlPlane/kubectlTables.test.ts compares each cell.
- */
-import type { DecodedValue } from './decodedValue';
-import { decodePartly } from './decodeValue';
-import type { FieldSelection } from './fieldSelection';
 import { formatTargets } from './internal/tables/autoscalerTargets';
 import { podTable } from './internal/tables/podTable';
 import { formatLabelSelector, formatLabels } from './internal/tables/selectorCells';
@@ -455,14 +448,6 @@ export const ageTable = table([], { AGE: age });
 /** A custom resource can have the name of a built-in one, as the Services of Knative have. */
 export function findBuiltInTable({ resource, what }: RegistryKey): TableLayouts | undefined {
   return what === 'customResource' ? undefined : tables.get(resource);
-}
-
-/**
- * Decodes the fields of a table, and checks all others: one invalid byte in managedFields makes the API server fail to
- * list the resource. Never write the result back.
- */
-export function decodeForTable(fields: FieldSelection, value: Uint8Array): DecodedValue {
-  return decodePartly(value, fields, 'everything');
 }
 
 /** Like the `summarize` of a layout, with the state of an object whose table does not show that it is being deleted. */

@@ -7,14 +7,14 @@ import { bytesFromText, concatBytes } from '../base/bytes';
 import { compressedPrefix, readAtRestNames } from './atRestLabel';
 import { decompressObject, isCompressedObject } from './compressedStorage';
 import { decodeValue } from './decodeValue';
-import { type ConcealOptions, hasDuplicateNames, hasLostKind, Judge } from './internal/secrets/judge';
 import { writeCompactJson } from './json';
 import type { EtcdPrefixes } from './registryPath';
 import { describeRegistryKey } from './registryPath';
-import { writeJson } from './renderValue';
-import { isSecretByName } from './secretObjects';
-import { hiddenMark } from './shownValue';
-import { decodeContent } from './unpackValue';
+import { isSecretByName } from './secretKeys';
+import { hiddenMark } from './secretText';
+import { type ConcealOptions, hasDuplicateNames, hasLostKind, Judge } from './secretValue';
+import { decodeContent, unpackValue } from './unpackValue';
+import { writeJson } from './writeJson';
 
 /** The default limit of etcd for a value. */
 const defaultMaxSize = 1.5 * 1024 * 1024;
@@ -52,7 +52,7 @@ export function concealValue(
     maxSize,
   );
   const isSecret = options.wasEncrypted === true || describeRegistryKey(key, etcdPrefixes)?.what === 'secret';
-  const judge = new Judge(Buffer.from(key).toString(), { ...options, maxSize });
+  const judge = new Judge(Buffer.from(key).toString(), { ...options, maxSize }, { unpackValue, decodeValue });
   if (isSecretByName(key, etcdPrefixes, value) || (object === undefined && isSecret)) {
     judge.concealFields(object ?? text ?? null, { secrecy: 'all' });
     return hidden();

@@ -4,6 +4,7 @@ import { isReadableAtRest } from './atRestLabel';
 import { decompressObject, isCompressedObject } from './compressedStorage';
 import type { DecodedValue } from './decodedValue';
 import { corruptionProblems } from './decodingProblem';
+import { hasWrongFieldType } from './fieldTypes';
 import { isResourceName } from './registryObjects';
 import type { RegistryKey } from './registryPath';
 import { resourceNameOf } from './registryPath';
@@ -79,4 +80,9 @@ export function invalidJsonAt({ format, text = '', value, problem }: DecodedValu
   }
   const at = Buffer.from(value.subarray(0, problem.offset)).toString().length;
   return /^[/#%]/.test(text.slice(at, at + 1)) || /[{}\]]\s*[{[]$/.test(text.slice(0, at + 1)) ? undefined : at;
+}
+
+/** Returns true if the API server can probably not decode a value. Tables, the tree and Find Leftovers all ask this. */
+export function isUndecodable(decoded: DecodedValue): boolean {
+  return corruptedAt(decoded) !== undefined || hasWrongFieldType(decoded);
 }

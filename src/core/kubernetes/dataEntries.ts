@@ -1,7 +1,10 @@
 /** The entries of Secrets and ConfigMaps, as bytes. */
+
 import { bytesFromText, textFromBytes } from '../base/bytes';
+import type { DecodedValue } from './decodedValue';
 import type { JsonObject, JsonValue } from './json';
 import { isJsonObject, objectAt } from './json';
+import { isHelmConfigMap } from './secretValue';
 
 /** An entry, and how a document shows it. */
 export interface ShownDataEntry {
@@ -88,4 +91,17 @@ export function withDataEntry(object: JsonValue | undefined, name: string, bytes
   const [field, isBase64] = found;
   const value = isBase64 ? Buffer.from(bytes).toString('base64') : (text ?? '');
   return { ...object, [field]: { ...objectAt(object, field), [name]: value } };
+}
+
+/**
+ * Returns the data of a Secret, decoded from base64, or that of a ConfigMap with a Helm release. Empty for all other
+ * values.
+ */
+export function secretDataOf({ kind, object }: DecodedValue): readonly (readonly [name: string, bytes: Buffer])[] {
+  const hasData = kind === 'Secret' || isHelmConfigMap(object);
+  const data = hasData ? objectAt(object, 'data') : {};
+  return Object.entries(data).map(([name, value]) => [
+    name,
+    Buffer.from(typeof value === 'string' ? value : '', kind === 'Secret' ? 'base64' : 'utf8'),
+  ]);
 }

@@ -4,20 +4,17 @@ import { startsWithBytes, textFromBytes } from '../base/bytes';
 import { isEncryptedAtRest, readAtRestNames } from './atRestLabel';
 import { decompressObject, isCompressedObject, readFrame } from './compressedStorage';
 import type { DecodedValue } from './decodedValue';
+import { decodeEnveloped } from './decodeEnveloped';
 import { problemOf } from './decodingProblem';
-import { FieldSelection } from './fieldSelection';
+import type { FieldSelection } from './fieldSelection';
 import { readCbor, selfDescribedCbor } from './internal/cbor/cborReader';
 import { parseJson } from './internal/parseJson';
 import { parseStoredYaml, typeMetaOf } from './internal/parseStoredYaml';
-import { decodeMessage, decodeMetadata } from './internal/protobuf/decodeMessage';
-import { isIntact } from './internal/protobuf/isIntact';
+import { decodeMetadata } from './internal/protobuf/decodeMessage';
 import type { JsonObject, JsonValue } from './json';
 import { childOf, isJsonObject, objectAt } from './json';
-import type { Envelope } from './objectEnvelope';
-import { hasEnvelope, readEnvelope, readerInsideEnvelope } from './objectEnvelope';
+import { hasEnvelope, readerInsideEnvelope } from './objectEnvelope';
 import type { DecodingCheck } from './schema';
-import { findKind } from './schema';
-import { WireReader } from './wireReader';
 import { readWireStructure } from './wireStructure';
 
 /**
@@ -91,58 +88,12 @@ export function decodePartly(plaintext: Uint8Array, fields: FieldSelection, chec
     : decodeValue(value, value);
 }
 
-function decodeEnveloped(value: Uint8Array, fields = FieldSelection.all, check?: DecodingCheck): DecodedValue {
-  const format = 'kubernetes-protobuf';
-  let envelope: Envelope | undefined;
-  try {
-    envelope = readEnvelope(value);
-    const { apiVersion, kind, start, end } = envelope;
-    const type = findKind(apiVersion, kind);
-    if (type === undefined) {
-      return { format, value, envelope, apiVersion, kind, ...decodeUnknownKind(value, envelope) };
-    }
-    const decodedType = check && !isIntact(type, value, start, end, check) ? type : fields.narrow(type);
-    const { object, unknownFields, problem = envelope.problem } = decodeMessage(decodedType, value, start, end);
-    return {
-      format,
-      value,
-      envelope,
-      apiVersion,
-      kind,
-      object: { apiVersion, kind, ...object },
-      ...(unknownFields.length > 0 && { unknownFields }),
-      ...(problem && { problem }),
-    };
-  } catch (error) {
-    const known = envelope && { envelope, apiVersion: envelope.apiVersion, kind: envelope.kind };
-    return { format, value, ...known, problem: problemOf(error) };
-  }
-}
-
 /**
- * Decodes an object of an unknown kind. `metadata` is field 1 of every kind (a convention of the Kubernetes API). The
- * other fields are shown by their numbers.
+ * Decodes the fields of a table, and checks all others: one invalid byte in managedFields makes the API server fail to
+ * list the resource. Never write the result back.
  */
-function decodeUnknownKind(
-  value: Uint8Array,
-  { apiVersion, kind, start, end, problem: cut }: Envelope,
-): Partial<DecodedValue> {
-  const { fields, problem } = readWireStructure(value, start, end);
-  const metadata = metadataWithin(value, start, end);
-  return {
-    object: { apiVersion, kind, ...(metadata && { metadata }) },
-    structure: metadata ? fields.filter(field => field.number !== 1) : fields,
-    ...((problem ?? cut) && { problem: problem ?? cut }),
-  };
-}
-
-function metadataWithin(value: Uint8Array, start: number, end: number): JsonObject | undefined {
-  try {
-    return decodeMetadata(new WireReader(value, start, end), { managedFields: true });
-  } catch {
-    // An unknown kind may have a different layout. In that case, field 1 is shown like the other fields.
-    return undefined;
-  }
+export function decodeForTable(fields: FieldSelection, value: Uint8Array): DecodedValue {
+  return decodePartly(value, fields, 'everything');
 }
 
 /** Reads the label `k8s:enc:<provider>:<version>:<key name>:`. */

@@ -1,28 +1,10 @@
 /** A stored value after decoding. */
 
-import type { AtRestNames } from './atRestLabel';
 import type { Problem } from './decodingProblem';
+import type { LayerKind } from './internal/layers/layer';
 import type { JsonValue } from './json';
 import type { Envelope } from './objectEnvelope';
 import type { WireField } from './wireStructure';
-
-/** What the bytes of a value can be packed in. */
-export type LayerKind = 'gzip' | 'zlib' | 'zstandard' | 'snappy' | 'snappyFrames' | 'base64';
-
-/** Proper names, which are the same in all languages. */
-const layerNames: Readonly<Record<LayerKind, string>> = {
-  gzip: 'gzip',
-  zlib: 'zlib',
-  zstandard: 'Zstandard',
-  snappy: 'Snappy',
-  snappyFrames: 'Snappy',
-  base64: 'base64',
-};
-
-/** Returns the names of layers from the outside in, such as `base64 › gzip`. */
-export function layersText(layers: readonly LayerKind[]): string {
-  return layers.map(layer => layerNames[layer]).join(' › ');
-}
 
 /** The format in which a value is stored. */
 export type ValueFormat =
@@ -46,6 +28,16 @@ export type ValueFormat =
   /** Valid UTF-8 without control characters, or an empty value. */
   | 'text'
   | 'binary';
+
+/** The names in front of an encrypted value. They are stored in plaintext. */
+export interface AtRestNames {
+  /** `aescbc`, `kms` or any other name; empty if it cannot be read. */
+  readonly provider: string;
+  /** `v1`; for kms also `v2`. */
+  readonly version: string;
+  /** The name of the key in the EncryptionConfiguration; for kms, the name of the plugin. */
+  readonly keyName: string;
+}
 
 /** A stored value with its detected format, and the content that could be decoded. */
 export interface DecodedValue {

@@ -1,22 +1,24 @@
 /** Describes the difference between two values. */
 
 import { bytesFromText, equalBytes } from '../base/bytes';
-import type { AtRestNames } from './atRestLabel';
+import { hasLines } from '../base/textLines';
 import { decompressObject } from './compressedStorage';
-import type { DecodedValue } from './decodedValue';
+import type { AtRestNames, DecodedValue } from './decodedValue';
 import { decodeValue } from './decodeValue';
 import type { FieldChange } from './fieldChange';
 import type { ComparedObjects, FieldChanges } from './fieldChanges';
 import { findFieldChanges } from './fieldChanges';
 import { findPlainChanges } from './internal/fields/comparePlainValues';
 import { maxReadAtOnce } from './internal/fields/configurationFile';
-import { changedLines, hasLines, mayContainSecret, withoutLastBreaks } from './internal/lineChanges';
+import { changedLines, withoutLastBreaks } from './internal/lineChanges';
 import type { JsonObject } from './json';
 import { maskValue } from './maskValue';
 import type { EtcdPrefixes } from './registryPath';
 import { describeRegistryKey } from './registryPath';
+import { isSecretByName } from './secretKeys';
 import { isSecretPath } from './secretNames';
-import { isSecretByName, isSecretObject } from './secretObjects';
+import { containsSecret } from './secretText';
+import { isSecretObject } from './secretValue';
 import type { ChangePath } from './shownValue';
 import { shownPair, wholeObject } from './shownValue';
 import { differInUnknownFields } from './unnamedFields';
@@ -290,7 +292,9 @@ function textChange(before: string, after: string, max: number): ValueChange {
     const fields = lines.slice(0, max).map(describe => ({ path: '', ...describe() }));
     return { what: 'fields', fields, omitted: lines.length - fields.length };
   }
-  const shown = [before, after].some(mayContainSecret) ? {} : shownPair(...withoutLastBreaks(before, after));
+  const shown = [before, after].some(text => containsSecret(text, 'applicationFile'))
+    ? {}
+    : shownPair(...withoutLastBreaks(before, after));
   return shown.before === undefined || shown.after === undefined
     ? { what: 'bytes' }
     : { what: 'text', before: shown.before, after: shown.after };

@@ -1,22 +1,15 @@
 /** The fields in which two objects differ. */
 
-import { credentialsIn } from './credentials';
+import { hasLines } from '../base/textLines';
 import type { FieldChange } from './fieldChange';
 import { identityOf, matchElements } from './internal/encode/matchElements';
+import { mayHaveFields } from './internal/fields/configurationFile';
 import type { MatchingBudget } from './internal/lineChanges';
-import {
-  changedLines,
-  classifyChange,
-  hasLines,
-  mayContainSecret,
-  mayHaveFields,
-  newMatchingBudget,
-} from './internal/lineChanges';
-import { isSecretField, secretElements, wordsBefore } from './internal/secrets/secretFields';
+import { changedLines, classifyChange, newMatchingBudget } from './internal/lineChanges';
 import type { JsonObject, JsonValue } from './json';
 import { childOf, equalJson, isJsonList, isJsonObject } from './json';
-import { SecretCopies } from './secretCopies';
-import { isSecretObject } from './secretObjects';
+import { containsSecret, credentialsIn, SecretCopies } from './secretText';
+import { isSecretField, isSecretObject, secretElements, wordsBefore } from './secretValue';
 import type { ChangePath as Path, PathPart } from './shownValue';
 import { hidesValues, shownPair, shownPathText, shownValue } from './shownValue';
 
@@ -266,7 +259,7 @@ function report(walk: Walk, path: Path, before: JsonValue | undefined, after: Js
 function compareTexts(walk: Walk, path: Path, before: string, after: string): boolean {
   const inner = walk.compareTexts?.(before, after);
   if (!inner?.fields.length) {
-    if (![before, after].some(text => hasLines(text) || mayContainSecret(text))) {
+    if (![before, after].some(text => hasLines(text) || containsSecret(text, 'applicationFile'))) {
       return false;
     }
     for (const describe of changedLines(before, after, walk.budget)) {

@@ -4,10 +4,10 @@ import type { FieldChange } from './fieldChange';
 import { namedParts } from './fieldHistory';
 import type { EditLanguage } from './internal/encode/readYamlText';
 import type { FieldPath, JsonValue } from './json';
-import { writeJson } from './renderValue';
 import { shownPathText } from './shownValue';
 import type { TextNode, TextRange } from './textNode';
 import { valueOfTextNode } from './textNode';
+import { writeJson } from './writeJson';
 import { writeYaml } from './writeYaml';
 
 export interface FieldLine {

@@ -1,6 +1,5 @@
 /** Finds objects that an API server cannot decode. */
 
-import { corruptedAt } from './corruptedValue';
 import type { DecodedValue } from './decodedValue';
 import { fieldsByName, isGoBase64 } from './internal/encode/readObject';
 import { parseInstant } from './internal/encode/readTime';
@@ -17,11 +16,6 @@ import { findKind } from './schema';
 export function hasWrongFieldType({ format, apiVersion = '', kind = '', object }: DecodedValue): boolean {
   const type = format === 'kubernetes-protobuf' ? undefined : findKind(apiVersion, kind);
   return type !== undefined && !fitsMessage(type, object);
-}
-
-/** Returns true if the API server can probably not decode a value. Tables, the tree and Find Leftovers all ask this. */
-export function isUndecodable(decoded: DecodedValue): boolean {
-  return corruptedAt(decoded) !== undefined || hasWrongFieldType(decoded);
 }
 
 /** The decoder has limited the depth of the value. */

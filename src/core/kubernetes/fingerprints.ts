@@ -5,7 +5,7 @@ import type { ConcealedValue, Fingerprinting } from './concealValue';
 import { concealValue } from './concealValue';
 import { hasEnvelope } from './objectEnvelope';
 import type { EtcdPrefixes } from './registryPath';
-import { SecretCopies } from './secretCopies';
+import { SecretCopies } from './secretText';
 
 /** Returns the text that stands for a secret. It is equal for equal secrets. */
 export function fingerprint(secret: Uint8Array | string, fingerprintKey: Uint8Array): string {

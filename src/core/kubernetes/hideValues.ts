@@ -3,13 +3,11 @@
 import { latin1FromBytes } from '../base/bytes';
 import { isReadableAtRest } from './atRestLabel';
 import type { DecodedValue } from './decodedValue';
-import { helmReleaseStart } from './helmRelease';
 import { type FieldPath, isJsonList, isJsonObject, type JsonObject, type JsonValue, objectAt } from './json';
 import { createPlaceholder } from './placeholders';
 import { describeRegistryKey, type EtcdPrefixes } from './registryPath';
-import { SecretCopies } from './secretCopies';
-import { definesSecretValues, isSecretObject, secretFieldsOf } from './secretObjects';
-import { holdsCredential, lastApplied } from './shownValue';
+import { containsSecret, SecretCopies } from './secretText';
+import { helmReleaseStart, isSecretObject, lastApplied, secretFieldsOf } from './secretValue';
 
 const secretKindName = new RegExp(`Secret|EncryptionConfig|OAuth|${helmReleaseStart}`);
 
@@ -41,7 +39,7 @@ export function findValuesToHide(
   }
   // In a corrupted value, the bytes of a secret can be read as any field. A very large object is decoded as empty.
   if (object === undefined || problem || structure || Object.keys(object ?? {}).length === 0) {
-    return isSecretObject(decoded) || definesSecretValues(latin1FromBytes(value)) ? 'whole' : undefined;
+    return isSecretObject(decoded) || containsSecret(latin1FromBytes(value), 'manifestValues') ? 'whole' : undefined;
   }
   if (isSecretObject(decoded)) {
     return 'fields';
@@ -63,7 +61,7 @@ type Replace = (path: FieldPath, secret: JsonValue) => JsonValue;
 /** @param inherited The secret fields of the object that contains the value: the items of a list have no kind. */
 function replaceSecrets(value: JsonValue, path: FieldPath, inherited: readonly string[], replace: Replace): JsonValue {
   if (typeof value === 'string') {
-    return definesSecretValues(value) ? replace(path, value) : value;
+    return containsSecret(value, 'manifestValues') ? replace(path, value) : value;
   }
   if (!isJsonObject(value)) {
     return mapChildren(value, (child, index) => replaceSecrets(child, [...path, index], inherited, replace));
@@ -99,7 +97,10 @@ function replaceCopies(secret: JsonObject, path: FieldPath, replace: Replace): J
     }
   }
   const isCopy = (text: string) =>
-    text.startsWith(helmReleaseStart) || definesSecretValues(text) || copies.isIn(text) || holdsCredential(text);
+    text.startsWith(helmReleaseStart) ||
+    containsSecret(text, 'manifestValues') ||
+    copies.isIn(text) ||
+    containsSecret(text, 'field');
   const replaceCopy = (text: JsonValue, name: string | number) =>
     name === lastApplied || typeof text !== 'string' || isCopy(text)
       ? replaceAll(text, [...path, 'annotations', name], replace)

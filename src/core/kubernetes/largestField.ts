@@ -1,6 +1,6 @@
 import type { JsonValue } from './json';
 import { isJsonObject } from './json';
-import { writeJson } from './renderValue';
+import { writeJson } from './writeJson';
 
 export interface LargestField {
   /** Names from the cluster. */

@@ -4,12 +4,12 @@ import { textFromBytes } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
 import { EtcdscopeError } from '../base/errors';
 import type { DecodedValue } from './decodedValue';
-import { isHelmConfigMap } from './helmRelease';
 import { addressNotes, cleanedFields } from './internal/manifests/cleanedFields';
 import { currentDefinition } from './internal/manifests/currentDefinition';
 import { isJsonObject, type JsonObject, objectAt, objectsAt, textAt } from './json';
 import { filterFields, withField, withoutFields } from './objectCopies';
 import { groupOfApiVersion, placesOfKind } from './objectKinds';
+import { isHelmConfigMap } from './secretValue';
 import { writeYaml } from './writeYaml';
 
 /**

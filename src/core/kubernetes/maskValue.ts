@@ -4,17 +4,17 @@
  */
 
 import { getOrCreate } from '../base/collections';
-import { startsOfLines } from '../base/textLines';
+import { hasLines, startsOfLines } from '../base/textLines';
 import { declaredSize } from './compressedStorage';
 import type { DecodedValue } from './decodedValue';
+import { decodeValue } from './decodeValue';
 import { type FileFormat, maxReadAtOnce, readConfigurationFile } from './internal/fields/configurationFile';
-import { hasLines } from './internal/lineChanges';
-import { hasLostKind, Judge } from './internal/secrets/judge';
 import type { JsonValue } from './json';
 import type { EtcdPrefixes } from './registryPath';
-import { isSecretByName, isSecretObject } from './secretObjects';
-import { hiddenMark, isSecretMessage, isSecretText } from './shownValue';
-import { decodeContent, isTooLargeToUnpack } from './unpackValue';
+import { isSecretByName, isSecretText } from './secretKeys';
+import { containsSecret, hiddenMark } from './secretText';
+import { hasLostKind, isSecretObject, Judge } from './secretValue';
+import { decodeContent, isTooLargeToUnpack, unpackValue } from './unpackValue';
 
 export interface MaskedComment {
   /** Counted from 1. */
@@ -65,7 +65,9 @@ export function maskValue(key: Uint8Array, value: Uint8Array, etcdPrefixes: Etcd
   if (text === undefined) {
     return { kind: 'binary' };
   }
-  return isSecretText(key, text, etcdPrefixes) || isSecretMessage(text) ? { kind: 'secret' } : { kind: 'text', text };
+  return isSecretText(key, text, etcdPrefixes) || containsSecret(text, 'message')
+    ? { kind: 'secret' }
+    : { kind: 'text', text };
 }
 
 /**
@@ -102,7 +104,8 @@ class FieldMasker {
       this.hasHiddenParts = true;
       return replace(secret);
     };
-    this.judge = new Judge(Buffer.from(key).toString(), { replacement, hidesOpaque: true, maxSize: 2 * maxReadAtOnce });
+    const options = { replacement, hidesOpaque: true, maxSize: 2 * maxReadAtOnce };
+    this.judge = new Judge(Buffer.from(key).toString(), options, { unpackValue, decodeValue });
   }
 
   /** Returns undefined for a value without fields, and `secret` if not even its names can be shown. */

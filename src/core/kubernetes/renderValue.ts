@@ -1,13 +1,13 @@
 /** Writes a decoded value as YAML or JSON. */
+
 import type { DecodedValue, UnknownField } from './decodedValue';
-import { sortedKeys, topLevelKeys } from './internal/render/fieldOrder';
 import { explainPackedFields } from './internal/render/packedNotes';
-import type { JsonObject, JsonValue } from './json';
-import { isJsonObject } from './json';
+import type { JsonValue } from './json';
 import { withoutMetadataField } from './objectCopies';
 import { renderHex, structureLines } from './renderHex';
 import { readWireStructure } from './wireStructure';
-import { beginDocument, takeIndentation, writeYaml } from './writeYaml';
+import { writeJson } from './writeJson';
+import { writeYaml } from './writeYaml';
 
 /** What to omit when a value is rendered as text. */
 export interface RenderOptions {
@@ -74,47 +74,4 @@ function nameless({ object, structure, unknownFields, value }: DecodedValue): st
 
 function unknownLines({ path, start, end }: UnknownField, value: Uint8Array): string[] {
   return [path === '' ? '(object)' : path, ...structureLines(readWireStructure(value, start, end).fields, '  ')];
-}
-
-/** Spaces per level, as in kubectl's output. */
-const indentation = 4;
-
-/** Returns a document as kubectl prints it, with exact whole numbers of any size. Ends with a line feed. */
-export function writeJson(value: JsonValue): string {
-  beginDocument();
-  return `${isJsonObject(value) ? objectText(value, topLevelKeys(value), 0) : text(value, 0)}\n`;
-}
-
-function text(value: JsonValue, indent: number): string {
-  if (typeof value === 'bigint') {
-    return String(value);
-  }
-  if (isJsonObject(value)) {
-    return objectText(value, sortedKeys(value), indent);
-  }
-  return Array.isArray(value)
-    ? enclosed(
-        '[',
-        ']',
-        value.map(item => text(item, indent + indentation)),
-        indent,
-      )
-    : JSON.stringify(value);
-}
-
-function objectText(object: JsonObject, keys: readonly string[], indent: number): string {
-  const items = keys.map(key => `${JSON.stringify(key)}: ${text(object[key] as JsonValue, indent + indentation)}`);
-  return enclosed('{', '}', items, indent);
-}
-
-function enclosed(open: string, close: string, items: readonly string[], indent: number): string {
-  if (items.length === 0) {
-    return open + close;
-  }
-  if (!takeIndentation(items.length, indent)) {
-    return `${open}${items.join(', ')}${close}`;
-  }
-  const padding = `\n${' '.repeat(indent)}`;
-  const inner = padding + ' '.repeat(indentation);
-  return open + inner + items.join(`,${inner}`) + padding + close;
 }

@@ -1,53 +1,10 @@
-/** Recognizes the keys and objects whose whole content is secret. */
+/** Recognizes the objects whose whole content is secret. */
 
-import { latin1FromBytes } from '../base/bytes';
-import type { DecodedValue } from './decodedValue';
 import { isHelmConfigMap } from './helmRelease';
 import type { JsonObject, JsonValue } from './json';
-import { objectAt } from './json';
-import type { EtcdPrefixes } from './registryPath';
-import { describeRegistryKey } from './registryPath';
-import { isSecretPath } from './secretNames';
 
-/**
- * Returns true for a key whose name says that its value is secret, such as `/shop/db-password`. Lists show nothing of
- * such a value. The keys of an API server only name objects, such as a Pod called `token-7d9f`.
- * @param value Shows whether a key below the prefix of an API server belongs to a different program. Without it, none
- * does.
- */
-export function isSecretByName(key: Uint8Array, etcdPrefixes: EtcdPrefixes, value?: Uint8Array): boolean {
-  return (
-    isSecretPath(key) &&
-    (describeRegistryKey(key, etcdPrefixes) === undefined || (value !== undefined && !isOfApiServer(value)))
-  );
-}
-
-/** Protobuf and encrypted values begin with `k8s`, compressed ones with `\0k8s`, CBOR with its tag. JSON and YAML name their version. */
-function isOfApiServer(value: Uint8Array): boolean {
-  const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-  return /^(?:k8s[\0:]|\0k8s|\xd9\xd9\xf7)/.test(bytes.toString('latin1', 0, 4)) || bytes.includes('apiVersion');
-}
-
-/**
- * In a list, in one of several YAML documents, or as the keys that encrypt Secrets. Also within a text in JSON, where
- * quotes and line breaks are escaped: the manifests of a Helm release, and objects that `kubectl apply` copied.
- */
-const secretObject =
-  /(?:\b|\\[nrt])kind(?:\\*["'])?\s*:\s*(?:\\*["'])?(?:Secret(?:List)?|EncryptionConfig(?:uration)?|OAuth(?:Client|(?:Access|Authorize)Token)(?:List)?)\b/;
-
-/** Returns true if a text in a value defines a Secret, or the keys that encrypt them. */
-export function containsSecretObject(value: Uint8Array): boolean {
-  return secretObject.test(latin1FromBytes(value));
-}
-
-/** The name of a field with secret values, in YAML or in JSON, also within a text in JSON. */
-const secretField =
-  /(?:\b|\\[nrt])(?:data|stringData|secret|additionalSecrets|(?:authorize|refresh)Token|codeChallenge)(?:\\{0,15}["'])?\s{0,80}:/;
-
-/** Like {@link containsSecretObject}, but false for a text that only refers to a Secret by its kind and its name. */
-export function definesSecretValues(text: string): boolean {
-  return text.includes('kind') && secretObject.test(text) && secretField.test(text);
-}
+/** The annotation in which `kubectl apply` keeps the whole object as it was sent, whatever its kind. */
+export const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** By the kind of an object, or of the items of a list. */
 const secretFields: ReadonlyMap<string, readonly string[]> = new Map([
@@ -87,17 +44,4 @@ export function isSecretKind(kind: JsonValue | undefined): boolean {
  */
 export function isSecretObject({ kind, object }: { readonly kind?: JsonValue; readonly object?: JsonValue }): boolean {
   return isSecretKind(kind) || isHelmConfigMap(object);
-}
-
-/**
- * Returns the data of a Secret, decoded from base64, or that of a ConfigMap with a Helm release. Empty for all other
- * values.
- */
-export function secretDataOf({ kind, object }: DecodedValue): readonly (readonly [name: string, bytes: Buffer])[] {
-  const hasData = kind === 'Secret' || isHelmConfigMap(object);
-  const data = hasData ? objectAt(object, 'data') : {};
-  return Object.entries(data).map(([name, value]) => [
-    name,
-    Buffer.from(typeof value === 'string' ? value : '', kind === 'Secret' ? 'base64' : 'utf8'),
-  ]);
 }

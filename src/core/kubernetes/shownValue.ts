@@ -1,27 +1,13 @@
 /** Returns values and messages without their secrets. */
 
-import { bytesFromText } from '../base/bytes';
-import { hasCredential, isEncodedCredential } from './credentials';
 import type { DecodedValue } from './decodedValue';
-import { hideCredentials } from './hideCredentials';
-import { hasApplicationSecret } from './internal/secrets/applicationForms';
 import { isJsonObject, type JsonObject, type JsonValue } from './json';
-import { hasOpaque, looksRandom } from './opaqueText';
-import type { EtcdPrefixes } from './registryPath';
-import { isSecretName, mentionsSecret } from './secretNames';
-import { containsSecretObject, isSecretByName } from './secretObjects';
+import { isSecretName } from './secretNames';
+import { containsSecret, hasHiddenMark, hasOpaque, hideCredentials } from './secretText';
+import { lastApplied } from './secretValue';
 
 /** Maximum length of a value in a one-line summary, in characters. */
 const maxShown = 80;
-
-/** Replaces a secret. With a number or a fingerprint before its bracket, it shows which secrets are equal. */
-export const hiddenMark = '(hidden)';
-const anyHiddenMark = /\(hidden(?: [\da-f]{1,12})?\)/;
-
-/** Returns true if a part of a text has been replaced because it is secret. */
-export function hasHiddenMark(text: string): boolean {
-  return anyHiddenMark.test(text);
-}
 
 /** Text that is unambiguous without quotes. */
 const bareText = /^[\p{L}\p{N}_/.][\w./:@+=-]*$/u;
@@ -42,7 +28,10 @@ export function shownValue(value: JsonValue | undefined): string | undefined {
     case 'undefined':
       return undefined;
     case 'string':
-      return value.length > maxShown || hasHiddenMark(value) || holdsCredential(value) || isSecretMessage(value)
+      return value.length > maxShown ||
+        hasHiddenMark(value) ||
+        containsSecret(value, 'field') ||
+        containsSecret(value, 'message')
         ? undefined
         : shownText(value);
     case 'object':
@@ -86,11 +75,6 @@ export function shownMessage(message: string, secrets: readonly string[]): strin
   return (line.length > maxMessage ? `${line.slice(0, maxMessage)}…` : line).replace(unseen, spelled);
 }
 
-/** Any short text can be the message of an Event or a condition. */
-export function isSecretMessage(text: string): boolean {
-  return /[:={]|\s/.test(text) && hideCredentials(text, { keepsOpaque: true }) !== text;
-}
-
 function shownText(text: string): string {
   return bareText.test(text) && !ambiguousText.test(text)
     ? text
@@ -128,7 +112,7 @@ export function shownPathText(path: ChangePath): string {
         return `[${part.element}]`;
       }
       const name = part.length > maxNameLength ? `${part.slice(0, maxNameLength)}…` : part;
-      if (/^[\w-]+$/.test(name) && !looksRandom(name)) {
+      if (/^[\w-]+$/.test(name) && !containsSecret(name, 'name')) {
         return index === 0 ? name : `.${name}`;
       }
       return `[${shownValue(name) ?? '…'}]`;
@@ -141,28 +125,6 @@ export function shownPathText(path: ChangePath): string {
  * a copy there.
  */
 const secretMembers = new Set<PathPart | undefined>(['data', 'stringData', 'items']);
-
-/** The annotation in which `kubectl apply` keeps the whole object as it was sent, whatever its kind. */
-export const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
-
-/**
- * Returns true if a text, such as a configuration file, contains a credential or names one. Its value can be on any
- * line after the name.
- */
-export function namesSecret(text: string): boolean {
-  return mentionsSecret(text) || hasCredential(text);
-}
-
-/** Returns true if a short text is a credential or contains one, also as JSON, as the YAML of a Secret or in base64. */
-export function holdsCredential(text: string): boolean {
-  return (
-    hasCredential(text) ||
-    looksRandom(text) ||
-    (text.includes('{') && (text.includes('"kty"') || containsSecretObject(Buffer.from(text)))) ||
-    (/\bkind: *["']?Secret\b/.test(text) && /[dD]ata:/.test(text)) ||
-    isEncodedCredential(text)
-  );
-}
 
 /**
  * Returns true if the values of a field must not be shown, only the fact that it changed.
@@ -194,24 +156,4 @@ export function hidesValues(
 export function wholeObject(decoded: DecodedValue | undefined): JsonObject | undefined {
   const object = decoded?.problem ? undefined : decoded?.object;
   return isJsonObject(object) ? object : undefined;
-}
-
-/**
- * Returns true if the text of a key outside of Kubernetes must not appear before the user opens it: the key or the text
- * names a secret, or the text contains a credential or something that looks random.
- */
-export function isSecretText(key: Uint8Array, text: string, etcdPrefixes: EtcdPrefixes): boolean {
-  return (
-    isSecretByName(key, etcdPrefixes, bytesFromText(text)) ||
-    namesSecret(text) ||
-    (text.includes('\\u') && namesSecret(withoutEscapes(text))) ||
-    holdsCredential(text) ||
-    hasApplicationSecret(text) ||
-    hasOpaque(text, '')
-  );
-}
-
-/** JSON can spell any letter of a name as `\u0077`. */
-function withoutEscapes(text: string): string {
-  return text.replace(/\\u([\da-f]{4})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 }

@@ -1,14 +1,8 @@
 /** Finds out what a person would call an application's key or value. */
 
+import { isIdentifier } from './isIdentifier';
 import { type JsonValue, objectAt } from './json';
-import { hasHiddenMark } from './shownValue';
-
-/**
- * Returns true for a name that says nothing to a reader: a number, a UUID, a hash, or a generated id such as a ULID.
- */
-export function isIdentifier(name: string): boolean {
-  return /^(?:\d+|(?=.*\d)[\da-f-]{8,}|(?=(?:.*\d){2})[a-z\d]{16,})$/i.test(name.slice(0, 200));
-}
+import { hasHiddenMark } from './secretText';
 
 /** What a field says about its value as a whole. Programs of all kinds use the same words for that. */
 export type FieldRole = 'name' | 'address' | 'state' | 'other';

@@ -2,7 +2,7 @@ import { isKubernetesObject, isListedByApiServer } from '#capabilities/values/sh
 import { bytesFromText, equalBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { isSecretText } from '#core/kubernetes/shownValue';
+import { isSecretText } from '#core/kubernetes/secretKeys';
 import { decodeContent } from '#core/kubernetes/unpackValue';
 
 /** The maximum size of a value that fills the bar, in bytes. It is checked for secrets with each selected row. */

@@ -6,7 +6,7 @@ import { decodeValue } from '#core/kubernetes/decodeValue';
 import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
 import { objectAt } from '#core/kubernetes/json';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
-import { lastApplied } from '#core/kubernetes/shownValue';
+import { lastApplied } from '#core/kubernetes/secretObjects';
 import { commands } from '#manifest/commands';
 import { assertIncludes, assertSome, eventually } from '#test/support/eventually';
 import { answering } from '../scriptedDialogs';

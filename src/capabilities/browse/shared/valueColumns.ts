@@ -3,10 +3,11 @@
 import { getOrCreate } from '#core/base/collections';
 import { visibleText } from '#core/base/visibleText';
 import { isTimestampName } from '#core/kubernetes/fieldChanges';
+import { isIdentifier } from '#core/kubernetes/isIdentifier';
 import { childOf, type JsonValue, objectAt, pathText } from '#core/kubernetes/json';
-import { hasHiddenMark } from '#core/kubernetes/shownValue';
+import { hasHiddenMark } from '#core/kubernetes/secretText';
 import { fieldLine } from '#core/kubernetes/valueLine';
-import { type FieldRole, findFieldRole, isIdentifier } from '#core/kubernetes/valueNames';
+import { type FieldRole, findFieldRole } from '#core/kubernetes/valueNames';
 import type { ValueRow } from './valueRows';
 
 /** The names from the top of a value to a field, such as `upstream`, `type`. */

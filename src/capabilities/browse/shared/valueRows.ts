@@ -5,7 +5,7 @@ import type { KeyValue } from '#core/base/keyValue';
 import type { JsonValue } from '#core/kubernetes/json';
 import { type MaskedFields, maskValue } from '#core/kubernetes/maskValue';
 import { type EtcdPrefixes, registryOfKey } from '#core/kubernetes/registryPath';
-import { hiddenMark } from '#core/kubernetes/shownValue';
+import { hiddenMark } from '#core/kubernetes/secretText';
 import { listLeaves, valueLine } from '#core/kubernetes/valueLine';
 import { bytesText } from '#report/messageText';
 

@@ -2,7 +2,7 @@ import type { Disposable } from '#core/base/disposable';
 import type { Event } from '#core/base/emitter';
 import type { ProviderCheck } from '#core/encryption/keyCandidates';
 import type { KmsDecrypt, KmsKeyId } from '#core/encryption/kmsDecrypt';
-import type { AtRestNames } from '#core/kubernetes/atRestLabel';
+import type { AtRestNames } from '#core/kubernetes/decodedValue';
 import type { ConnectionKey } from '#report/connectionConfiguration';
 
 /** How a value was encrypted, according to the names in front of it. */

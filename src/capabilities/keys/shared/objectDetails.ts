@@ -1,20 +1,20 @@
 import { latin1FromBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
 import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
-import { decodeForTable, findBuiltInTable, summarizeRow } from '#core/kubernetes/builtInTables';
+import { findBuiltInTable, summarizeRow } from '#core/kubernetes/builtInTables';
 import { decompressObject } from '#core/kubernetes/compressedStorage';
-import { corruptedObjectAt, isNonKubernetesValue, looksCutOff } from '#core/kubernetes/corruptedValue';
-import { decodeValue, decodeValueMetadata } from '#core/kubernetes/decodeValue';
+import { corruptedObjectAt, isNonKubernetesValue, isUndecodable, looksCutOff } from '#core/kubernetes/corruptedValue';
+import { decodeForTable, decodeValue, decodeValueMetadata } from '#core/kubernetes/decodeValue';
 import { FieldSelection } from '#core/kubernetes/fieldSelection';
-import { isUndecodable } from '#core/kubernetes/fieldTypes';
-import { hideCredentials } from '#core/kubernetes/hideCredentials';
+import { isIdentifier } from '#core/kubernetes/isIdentifier';
 import { type JsonValue, objectsAt, textAt } from '#core/kubernetes/json';
 import { maskValue } from '#core/kubernetes/maskValue';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
+import { hideCredentials } from '#core/kubernetes/secretText';
 import { wholeObject } from '#core/kubernetes/shownValue';
 import type { ObjectSummary } from '#core/kubernetes/tableLayout';
 import { textLine, valueLine } from '#core/kubernetes/valueLine';
-import { findValueLabels, isIdentifier } from '#core/kubernetes/valueNames';
+import { findValueLabels } from '#core/kubernetes/valueNames';
 import type { ConnectionKey } from '#report/connectionConfiguration';
 import type { AtRestValues, OpenOptions } from '../../encryption/shared/atRestValues';
 

@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import { equalBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import type { Leftover, LeftoverReason, TerminatingNamespace } from '#core/inspection/leftoverReport';
-import { hideCredentials } from '#core/kubernetes/hideCredentials';
 import {
   clearStatusCommand,
   finalizeCommand,
@@ -13,6 +12,7 @@ import {
 } from '#core/kubernetes/kubectlCommands';
 import { describeStoredKey } from '#core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '#core/kubernetes/registryPath';
+import { hideCredentials } from '#core/kubernetes/secretText';
 import { atLimitAdvice, counted, keyItems } from '#report/foundObjects';
 import { namesOf } from '#report/keyInput';
 import { nameText, numberText, quotedText } from '#report/messageText';

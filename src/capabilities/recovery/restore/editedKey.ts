@@ -7,7 +7,7 @@ import { oldestRevision } from '#core/keyspace/oldestRevision';
 import { readKey } from '#core/keyspace/readKey';
 import { findFieldChanges, nameOfElement } from '#core/kubernetes/fieldChanges';
 import { type FieldPath, fieldAt, type JsonObject, listAt, withValueAt } from '#core/kubernetes/json';
-import { writeJson } from '#core/kubernetes/renderValue';
+import { writeJson } from '#core/kubernetes/writeJson';
 import { readObjectFacts } from '#core/writes/objectLinks';
 import { quoted } from '#report/keyInput';
 import { shortened } from '#report/messageText';

@@ -1,11 +1,11 @@
 import { corruptedObjectAt } from '#core/kubernetes/corruptedValue';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { hasWrongFieldType } from '#core/kubernetes/fieldTypes';
-import { isHelmConfigMap } from '#core/kubernetes/helmRelease';
 import type { MessageType } from '#core/kubernetes/messageType';
 import type { Notation } from '#core/kubernetes/notation';
 import { kindOfResource } from '#core/kubernetes/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { isHelmConfigMap } from '#core/kubernetes/secretValue';
 
 /**
  * Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB

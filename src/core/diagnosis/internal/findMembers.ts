@@ -1,7 +1,7 @@
 /** Finds out whose each file is, and who the members are of which only others speak. */
 
 import { isLoopback } from '../../base/localAddresses';
-import { withoutUrlCredentials } from '../../kubernetes/hideCredentials';
+import { withoutUrlCredentials } from '../../kubernetes/secretText';
 import { addressOf, hostOfUrl } from '../../nodes/urlParts';
 import type { SnapshotMember } from '../../snapshot/snapshotDescription';
 import type { Evidence } from '../evidence';

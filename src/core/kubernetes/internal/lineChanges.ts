@@ -2,8 +2,8 @@
 
 import { diffArrays } from 'diff';
 import type { FieldChange } from '../fieldChange';
-import { namesSecret, shownPair } from '../shownValue';
-import { hasApplicationSecret } from './secrets/applicationForms';
+import { containsSecret } from '../secretText';
+import { shownPair } from '../shownValue';
 
 /**
  * The work that is left to match lines that moved, in pairs of lines: enough for 400 changed lines of each text. Texts
@@ -25,16 +25,6 @@ interface LineChange {
   readonly after?: string;
 }
 
-/** Returns true if a text has more than one line. */
-export function hasLines(text: string): boolean {
-  return text.slice(0, -1).includes('\n');
-}
-
-/** Returns true for a string that can be a file: one of several lines, or JSON or YAML in brackets on one line. */
-export function mayHaveFields(text: string): boolean {
-  return hasLines(text) || /^(?:\{"|[\w.-]{1,100}: [[{])/.test(text);
-}
-
 /**
  * Returns the lines that differ between two texts, each as a function that describes it. If a text names a secret,
  * their content is omitted.
@@ -44,17 +34,12 @@ export function changedLines(
   after: string,
   budget = newMatchingBudget(),
 ): readonly (() => Omit<FieldChange, 'path'>)[] {
-  const isHidden = [before, after].some(mayContainSecret);
+  const isHidden = [before, after].some(text => containsSecret(text, 'applicationFile'));
   return compareLines(before, after, budget).map(change => () => ({
     line: change.line,
     what: classifyChange(change.before, change.after),
     ...(!isHidden && shownPair(...withoutIndentation(change))),
   }));
-}
-
-/** Returns true if no part of a text without fields may be shown. */
-export function mayContainSecret(text: string): boolean {
-  return namesSecret(text) || hasApplicationSecret(text);
 }
 
 export function classifyChange(before: unknown, after: unknown): FieldChange['what'] {

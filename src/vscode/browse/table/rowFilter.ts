@@ -3,7 +3,7 @@ import { EtcdscopeError } from '#core/base/errors';
 import { hasWildcard, isPathPattern, keyPattern, wholePattern } from '#core/keyspace/keyPattern';
 import { matchesSelector, parseLabelSelector } from '#core/kubernetes/labelSelectors';
 import { fieldsThatMatch } from '#core/kubernetes/matchFields';
-import { hasHiddenMark } from '#core/kubernetes/shownValue';
+import { hasHiddenMark } from '#core/kubernetes/secretText';
 import { type FieldQuery, fieldQueryOrProblem, isQuoted } from '#core/kubernetes/valueQuery';
 import { problemStates } from '#protocol/tableMessages';
 import { errorSentence } from '#report/errors/errorSentences';

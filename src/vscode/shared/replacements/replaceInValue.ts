@@ -10,20 +10,23 @@ import {
   type ObjectForm,
 } from '#capabilities/values/shared/documentFormat';
 import { encodeDocument } from '#capabilities/values/shared/encodeDocument';
-import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { bytesFromText, latin1FromBytes, textFromBytes } from '#core/base/bytes';
 import { throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import { startsOfLines } from '#core/base/textLines';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { decompressObject, haveSameContent } from '#core/kubernetes/compressedStorage';
 import { copiedNames } from '#core/kubernetes/copiedNames';
-import type { DecodedValue, LayerKind } from '#core/kubernetes/decodedValue';
+import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { decodeValue } from '#core/kubernetes/decodeValue';
 import { isEditError } from '#core/kubernetes/editError';
+import type { LayerKind } from '#core/kubernetes/internal/layers/layer';
 import type { MessageText } from '#core/kubernetes/messageDocument';
 import type { MessageType, MessageTypeOf } from '#core/kubernetes/messageType';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { containsSecretObject, isSecretByName, isSecretObject } from '#core/kubernetes/secretObjects';
+import { isSecretByName } from '#core/kubernetes/secretKeys';
+import { containsSecret } from '#core/kubernetes/secretText';
+import { isSecretObject } from '#core/kubernetes/secretValue';
 import {
   formatOneLineJsonInThread,
   renderInThread,
@@ -157,7 +160,7 @@ function isSecret(
   return (
     isSecretObject(decoded) ||
     isSecretByName(key, etcdPrefixes, value) ||
-    containsSecretObject(form?.messageType ? bytesFromText(text) : content)
+    containsSecret(form?.messageType ? text : latin1FromBytes(content), 'manifestKinds')
   );
 }
 

@@ -4,7 +4,7 @@ import { presentItems } from '#core/base/collections';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
 import type { EtcdscopeError } from '#core/base/errors';
 import { formatLeaseId } from '#core/base/keyValue';
-import { layersText } from '#core/kubernetes/decodedValue';
+import { layersText } from '#core/kubernetes/internal/layers/layer';
 import { commands } from '#manifest/commands';
 import { keyScheme } from '#manifest/ids';
 import { placeOf } from '#report/connectionConfiguration';

@@ -9,8 +9,8 @@ import {
 } from '#capabilities/values/shared/documentFormat';
 import { presentItems } from '#core/base/collections';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { layersText } from '#core/kubernetes/decodedValue';
 import { decodeValue } from '#core/kubernetes/decodeValue';
+import { layersText } from '#core/kubernetes/internal/layers/layer';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { formatOneLineJsonInThread, textOfMessageInThread } from '#core/kubernetes/textThread';
 import { commands } from '#manifest/commands';

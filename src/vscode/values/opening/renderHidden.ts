@@ -9,7 +9,8 @@ import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { findValuesToHide } from '#core/kubernetes/hideValues';
 import { createPlaceholder } from '#core/kubernetes/placeholders';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { definesSecretValues, isSecretObject } from '#core/kubernetes/secretObjects';
+import { containsSecret } from '#core/kubernetes/secretText';
+import { isSecretObject } from '#core/kubernetes/secretValue';
 import { binaryLanguage } from '#manifest/ids';
 import type { DocumentOptions } from '../../shared/targets/keyUri';
 import { identityMismatches } from '../problems/identityMismatches';
@@ -30,7 +31,9 @@ export function findPartsToHide({ key, content, etcdPrefixes, entry }: ShownCont
     return findValuesToHide(key, content, etcdPrefixes);
   }
   const bytes = dataEntriesOf(content.object).get(entry.name);
-  return bytes && (isSecretObject(content) || definesSecretValues(latin1FromBytes(bytes))) ? 'whole' : undefined;
+  return bytes && (isSecretObject(content) || containsSecret(latin1FromBytes(bytes), 'manifestValues'))
+    ? 'whole'
+    : undefined;
 }
 
 /**

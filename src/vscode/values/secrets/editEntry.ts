@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { EtcdscopeError } from '#core/base/errors';
 import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { dataEntriesOf } from '#core/kubernetes/dataEntries';
-import { isSecretObject } from '#core/kubernetes/secretObjects';
+import { isSecretObject } from '#core/kubernetes/secretValue';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import { nameOfDocument } from '../../shared/targets/documentTitle';

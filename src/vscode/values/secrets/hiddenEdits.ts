@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { isRecord } from '#core/base/collections';
 import { DisposableOwner } from '#core/base/disposable';
 import { hasPlaceholder } from '#core/kubernetes/placeholders';
-import { definesSecretValues } from '#core/kubernetes/secretObjects';
+import { containsSecret } from '#core/kubernetes/secretText';
 import type { Memory } from '../../shared/services';
 import { revealedValues } from '../../shared/values/revealedValues';
 import type { DocumentStates } from '../documentStates';
@@ -56,7 +56,7 @@ export class HiddenEdits extends DisposableOwner {
       this.remember(id, !base && this.uris.has(id));
     } else if (base ? base.facts?.secretValues === 'hidden' : this.uris.has(id) || hasPlaceholder(document.getText())) {
       this.remember(id, true);
-    } else if (!base || definesSecretValues(document.getText())) {
+    } else if (!base || containsSecret(document.getText(), 'manifestValues')) {
       // The editor already has the values: an earlier window has revealed them, or the user has typed them.
       revealedValues.set(document.uri, true);
     }

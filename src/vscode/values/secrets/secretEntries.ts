@@ -1,7 +1,7 @@
 import { hasEncodedData } from '#capabilities/values/shared/documentFormat';
 import { textFromBytes } from '#core/base/bytes';
+import { secretDataOf } from '#core/kubernetes/dataEntries';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { secretDataOf } from '#core/kubernetes/secretObjects';
 import { packedTextsInThread } from '#core/kubernetes/textThread';
 
 /** A value in the data of a Secret. */

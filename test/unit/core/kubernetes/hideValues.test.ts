@@ -8,7 +8,7 @@ import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEd
 import { objectAt, textAt } from '#core/kubernetes/json';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
-import { lastApplied } from '#core/kubernetes/shownValue';
+import { lastApplied } from '#core/kubernetes/secretObjects';
 import { renderInThread } from '#core/kubernetes/textThread';
 import { storedKeys } from '#test/support/kubernetesA';
 

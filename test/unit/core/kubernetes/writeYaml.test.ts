@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
 import type { JsonValue } from '#core/kubernetes/json';
-import { writeJson } from '#core/kubernetes/renderValue';
+import { writeJson } from '#core/kubernetes/writeJson';
 import { writeYaml } from '#core/kubernetes/writeYaml';
 import { seededRandom } from '#test/support/seededRandom';
 

@@ -5,11 +5,10 @@ import type { KeyValue } from '../../../base/keyValue';
 import { nearRequestLimit } from '../../../health/thresholds';
 import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
 import { decompressObject } from '../../../kubernetes/compressedStorage';
-import { isNonKubernetesValue } from '../../../kubernetes/corruptedValue';
+import { isNonKubernetesValue, isUndecodable } from '../../../kubernetes/corruptedValue';
 import type { DecodedValue } from '../../../kubernetes/decodedValue';
 import { decodePartly } from '../../../kubernetes/decodeValue';
 import { FieldSelection, selectFields } from '../../../kubernetes/fieldSelection';
-import { isUndecodable } from '../../../kubernetes/fieldTypes';
 import {
   childOf,
   isJsonObject,

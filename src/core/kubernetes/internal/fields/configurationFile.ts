@@ -3,6 +3,7 @@
  * work on these fields.
  */
 
+import { hasLines } from '../../../base/textLines';
 import type { JsonValue } from '../../json';
 import { NoFieldsError, type ParsedText, toJson } from './fieldTree';
 import { parseProperties } from './parseProperties';
@@ -57,4 +58,9 @@ function listLikelyFormats(text: string): readonly FileFormat[] {
   }
   // Text that begins with a brace is broken JSON or a template, even if YAML accepts it.
   return /^(?:-|%YAML|[^{].*:(?:\s|$))/.test(first) ? ['yaml'] : [];
+}
+
+/** Returns true for a string that can be a file: one of several lines, or JSON or YAML in brackets on one line. */
+export function mayHaveFields(text: string): boolean {
+  return hasLines(text) || /^(?:\{"|[\w.-]{1,100}: [[{])/.test(text);
 }

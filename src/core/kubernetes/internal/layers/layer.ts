@@ -1,4 +1,20 @@
-import type { LayerKind } from '../../decodedValue';
+/** What the bytes of a value can be packed in. */
+export type LayerKind = 'gzip' | 'zlib' | 'zstandard' | 'snappy' | 'snappyFrames' | 'base64';
+
+/** Proper names, which are the same in all languages. */
+const layerNames: Readonly<Record<LayerKind, string>> = {
+  gzip: 'gzip',
+  zlib: 'zlib',
+  zstandard: 'Zstandard',
+  snappy: 'Snappy',
+  snappyFrames: 'Snappy',
+  base64: 'base64',
+};
+
+/** Returns the names of layers from the outside in, such as `base64 › gzip`. */
+export function layersText(layers: readonly LayerKind[]): string {
+  return layers.map(layer => layerNames[layer]).join(' › ');
+}
 
 /** How one kind of layer is recognized, removed and applied again. */
 export interface LayerFormat {

@@ -1,9 +1,9 @@
 import { textFromBytes } from '../../../base/bytes';
-import { layersText } from '../../decodedValue';
 import { isJsonObject, type JsonObject, type JsonValue, objectAt } from '../../json';
 import { unpackValue } from '../../unpackValue';
 import { writeYaml } from '../../writeYaml';
 import { parseJson } from '../parseJson';
+import { layersText } from './layer';
 
 /** A text that is packed in the data of a Secret. */
 export interface PackedText {

@@ -1,9 +1,9 @@
 import { bytesFromText } from '../../../base/bytes';
-import { layersText } from '../../decodedValue';
 import type { JsonObject, JsonValue } from '../../json';
 import type { EtcdPrefixes } from '../../registryPath';
 import { decodeContent } from '../../unpackValue';
 import { writeYaml } from '../../writeYaml';
+import { layersText } from '../layers/layer';
 
 /**
  * Returns a YAML document with the text of a key and its decoded value, and without a line feed at its end. If the

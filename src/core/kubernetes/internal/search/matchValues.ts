@@ -1,6 +1,7 @@
 import { findNodeAtLocation, parseTree } from 'jsonc-parser';
-import { emptyBytes, textFromBytes } from '../../../base/bytes';
+import { emptyBytes, latin1FromBytes, textFromBytes } from '../../../base/bytes';
 import { corruptedAt } from '../../corruptedValue';
+import { secretDataOf } from '../../dataEntries';
 import type { DecodedValue } from '../../decodedValue';
 import { decodePartly } from '../../decodeValue';
 import { type FieldSelection, selectFields } from '../../fieldSelection';
@@ -9,7 +10,8 @@ import { fieldsThatMatch, matchesMissingField } from '../../matchFields';
 import { hasEnvelope } from '../../objectEnvelope';
 import { findOneLineJson } from '../../plainJson';
 import type { FieldPlace } from '../../referencesInText';
-import { containsSecretObject, isSecretKind, isSecretObject, secretDataOf } from '../../secretObjects';
+import { containsSecret } from '../../secretText';
+import { isSecretObject } from '../../secretValue';
 import { shownPathText } from '../../shownValue';
 import { unescapedYaml } from '../../unescapedYaml';
 import { decodeContent, isTooLargeToUnpack } from '../../unpackValue';
@@ -63,7 +65,9 @@ export function matchValues(
       const isCorrupted = isObject && corruptedAt(content) !== undefined;
       return isCorrupted || mayHideText(content) ? { ...each, isNotText: true } : each;
     }
-    return each && (isSecretObject(content) || containsSecretObject(content.value)) ? { ...each, lines: [] } : each;
+    return each && (isSecretObject(content) || containsSecret(latin1FromBytes(content.value), 'manifestKinds'))
+      ? { ...each, lines: [] }
+      : each;
   });
 }
 
@@ -96,7 +100,9 @@ function withoutMatch(value: Uint8Array, query: ValueQuery): DecodedValue | unde
     fieldsOfQueries.get(query) ?? selectFields(query.path.join('.').split('.', maxSelectedDepth).join('.'));
   fieldsOfQueries.set(query, fields);
   const part = decodePartly(value, fields, 'structure');
-  return isSecretKind(part.kind) || fieldsThatMatch(part.object ?? null, query).length > 0 ? undefined : part;
+  return isSecretObject({ kind: part.kind }) || fieldsThatMatch(part.object ?? null, query).length > 0
+    ? undefined
+    : part;
 }
 
 /** One call for all texts, because an expression of the user needs a context of its own. */
@@ -156,7 +162,7 @@ function matchFields(
 ): FoundLines | undefined {
   const { object, text = '' } = decoded;
   if (isKubernetesObject(decoded)) {
-    const isSecret = isJsonObject(object) && isSecretKind(decoded.kind);
+    const isSecret = isJsonObject(object) && isSecretObject({ kind: decoded.kind });
     const texts = secretDataOf(decoded).map(([name, bytes]) => [name, textFromBytes(bytes) ?? '']);
     const found = fieldsThatMatch(isSecret ? { ...object, data: Object.fromEntries(texts) } : (object ?? null), query);
     return foundLines(found, () => linesInDocument(decoded, found));

@@ -1,33 +1,14 @@
-/**
- * The forms in which the values of applications contain secrets, beyond those that `findCredentials` knows. In the
- * objects of Kubernetes, the same forms are too often harmless, as in `secret "db" not found`.
- */
+/** Finds the secrets in the values of applications, beyond those that `findCredentials` knows. */
 
-import { findMatches } from '../../credentials';
 import type { JsonObject, JsonValue } from '../../json';
 import { isSecretName } from '../../secretNames';
-
-const secretForms: readonly RegExp[] = [
-  // Notes such as "the token for the dashboard is swordfish" and "admin password for Grafana: swordfish".
-  /(?:pass(?:word|wd|phrase)|secret|token|api.?key)\b[^.\n]{0,60}?\s(?:is|was)\s+\S/i,
-  /pass(?:word|wd|phrase)\s[^.\n]{0,60}?(?::\s*\S|[a-z]\d|\d[a-z])/i,
-  // HAProxy and Apache.
-  /\bauth [\w.@-]{1,80}:\S|\bhtpasswd -[a-zA-Z]{0,5}b/,
-  // The address of a webhook is its credential.
-  /:\/\/\S{1,300}?(?:[?&]key=[\w-]{8}|hooks?\/(?:[\w-]{1,60}\/){0,4}(?=[a-z-]{0,40}\d)[\w-]{20})/i,
-];
-
-/** A name, and then a quoted value: `X-Api-Key "x"` of nginx, `$token != "x"`, `auth("x")` and `('DB_PASS', 'x')`. */
-const nameBeforeQuote = /(?<![\w-])([\w-]{2,80})(?:["'`] ?,| ?\(| ?[!=]?[=~]| ) {0,8}(?=["'`][^\s"'`])/g;
-
-/** A list on one line, with a name before a value: `[Authorization, x]` and `[run, --password, x]`. */
-const nameInList = /(?:\[ ?["']?|[\s,]["']?--)([\w-]{2,80})["']?(?=, ?[^\s\]])/g;
+import { findMatches, matchesAny, patterns } from './secretRules';
 
 /** Returns true if a string of an application contains a secret. */
 export function hasApplicationSecret(text: string): boolean {
   return (
-    secretForms.some(form => form.test(text)) ||
-    [nameBeforeQuote, nameInList].some(form => [...findMatches(text, form)].some(([, name = '']) => isSecretName(name)))
+    matchesAny(text, patterns.formsOfApplications) ||
+    [...findMatches(text, patterns.namesOfApplications)].some(([, name = '']) => isSecretName(name))
   );
 }
 

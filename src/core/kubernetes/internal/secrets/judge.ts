@@ -2,24 +2,26 @@
 
 import { bytesFromText, emptyBytes, textFromBytes } from '../../../base/bytes';
 import { credentialsIn, hasCredential, isEncodedCredential } from '../../credentials';
-import type { DecodedValue } from '../../decodedValue';
-import { decodeValue } from '../../decodeValue';
 import { isHelmConfigMap } from '../../helmRelease';
 import { hideCredentials } from '../../hideCredentials';
+import { isIdentifier } from '../../isIdentifier';
 import { isJsonObject, type JsonObject, type JsonValue, writeCompactJson } from '../../json';
 import { looksRandom, replaceOpaque } from '../../opaqueText';
-import { writeJson } from '../../renderValue';
 import { SecretCopies } from '../../secretCopies';
 import { mentionsSecret } from '../../secretNames';
-import { containsSecretObject, isSecretKind } from '../../secretObjects';
-import { hiddenMark, lastApplied } from '../../shownValue';
-import { unpackValue } from '../../unpackValue';
-import { isIdentifier } from '../../valueNames';
-import { type ConfigurationFile, maxReadAtOnce, readConfigurationFile } from '../fields/configurationFile';
-import { mayHaveFields } from '../lineChanges';
+import { isSecretKind, lastApplied } from '../../secretObjects';
+import { hiddenMark } from '../../secretText';
+import { writeJson } from '../../writeJson';
+import {
+  type ConfigurationFile,
+  maxReadAtOnce,
+  mayHaveFields,
+  readConfigurationFile,
+} from '../fields/configurationFile';
 import { endsWithSecret, hasApplicationSecret, isSecretByContext, isSettingOfSection } from './applicationForms';
 import { maskFile } from './maskFile';
 import { isSecretField, secretElements, wordsBefore } from './secretFields';
+import { namesSecretKind } from './secretRules';
 
 export interface ConcealOptions {
   /** Returns the text that replaces a secret. Equal secrets should have equal texts. */
@@ -36,6 +38,24 @@ export interface ConcealOptions {
   readonly maxSize?: number;
   /** Receives the secrets that are hidden, so that the caller can hide their copies elsewhere. */
   readonly copies?: SecretCopies;
+}
+
+/** What a text in a value has turned out to contain. */
+interface Content {
+  readonly format: string;
+  readonly object?: JsonValue;
+  readonly text?: string;
+  /** Set for a Kubernetes object. */
+  readonly kind?: string;
+}
+
+/** Looks into texts. They can contain values of any format, also Kubernetes objects, which this module cannot read. */
+interface ContentReader {
+  unpackValue(
+    value: Uint8Array,
+    maxSize: number,
+  ): { readonly layers: readonly unknown[]; readonly content: Uint8Array; readonly isTooLarge?: true };
+  decodeValue(key: Uint8Array, value: Uint8Array): Content;
 }
 
 /** Deeper objects are hidden as a whole. Each text that is unpacked counts as a level. */
@@ -95,6 +115,7 @@ export class Judge {
   constructor(
     private readonly key: string,
     private readonly options: ConcealOptions & { readonly maxSize: number },
+    private readonly reader: ContentReader,
   ) {
     this.budget = options.maxSize;
   }
@@ -111,7 +132,7 @@ export class Judge {
 
   /** Like {@link concealText}, for a file of any number of lines. */
   concealFile(file: ConfigurationFile): string | undefined {
-    return definesSecret(file.text) ? undefined : this.walkTwice(() => this.file(file, outside));
+    return namesSecretKind(file.text) ? undefined : this.walkTwice(() => this.file(file, outside));
   }
 
   /** Reads each text only once. Returns undefined for a text that has no fields, or when the limit is reached. */
@@ -194,7 +215,7 @@ export class Judge {
       }
     }
     this.budget -= costOfWord * (text.match(/[A-Za-z\d]{16,}/g)?.length ?? 0);
-    if (this.budget < 0 || definesSecret(text)) {
+    if (this.budget < 0 || namesSecretKind(text)) {
       return undefined;
     }
     const file = mayHaveFields(text) && !messageField.test(place.name) ? this.readFile(text) : undefined;
@@ -246,25 +267,25 @@ export class Judge {
   }
 
   /** Returns the content of a text that is JSON, or base64 of something known. */
-  private unpack(text: string): DecodedValue | 'unreadable' | undefined {
+  private unpack(text: string): Content | 'unreadable' | undefined {
     if (!/^\s{0,100}[{[]|^[\w+/-]{12}/.test(text)) {
       return undefined;
     }
     if (this.budget < 0) {
       return 'unreadable';
     }
-    const { layers, content, isTooLarge } = unpackValue(bytesFromText(text), Math.max(1, this.budget));
+    const { layers, content, isTooLarge } = this.reader.unpackValue(bytesFromText(text), Math.max(1, this.budget));
     const isJson = /^\s*[{[]/.test(text);
     this.budget -= layers.length > 0 || isJson ? Math.max(content.length, minCostOfUnpacking) : 0;
     if (isTooLarge || (this.budget < 0 && (isJson || layers.length > 0))) {
       return 'unreadable';
     }
-    const decoded = layers.length > 0 || isJson ? decodeValue(content, content) : undefined;
+    const decoded = layers.length > 0 || isJson ? this.reader.decodeValue(content, content) : undefined;
     return layers.length > 0 || decoded?.object !== undefined ? decoded : undefined;
   }
 
   /** Returns true if nothing in the content of a text would be hidden. */
-  private isClean({ format, object, text, kind }: DecodedValue, { depth, name }: Place): boolean {
+  private isClean({ format, object, text, kind }: Content, { depth, name }: Place): boolean {
     const before = this.hidden;
     const place = { isKubernetes: kind !== undefined, depth: depth + 1, name };
     if (depth > maxDepth || (format === 'json' && hasDuplicateNames(text ?? '', object ?? null))) {
@@ -345,10 +366,6 @@ function secrecyOf(object: JsonObject, name: string, secrecy: Secrecy, place: Pl
     default:
       return secrecy;
   }
-}
-
-function definesSecret(text: string): boolean {
-  return text.includes('kind') && containsSecretObject(bytesFromText(text));
 }
 
 function hasSecretContent(value: JsonObject): boolean {

@@ -6,7 +6,7 @@ import { findCredentials } from '../../credentials';
 import { hideCredentials } from '../../hideCredentials';
 import { childOf, isJsonObject, type JsonValue } from '../../json';
 import { isSecretName } from '../../secretNames';
-import { holdsCredential, namesSecret } from '../../shownValue';
+import { containsSecret } from '../../secretText';
 import type { ConfigurationFile } from '../fields/configurationFile';
 import type { FieldTree, Label, Scalar, TextSpan } from '../fields/fieldTree';
 
@@ -90,8 +90,8 @@ function compareScalars(
 function hasSecretLabel({ labels, text }: ConfigurationFile): boolean {
   const mayBePassword = ({ name, isUsed }: Label) => !isUsed && !name.startsWith('tag:yaml.org');
   return (
-    labels.some(({ name }) => isSecretName(name) || holdsCredential(name)) ||
-    (labels.some(mayBePassword) && namesSecret(text))
+    labels.some(({ name }) => isSecretName(name) || containsSecret(name, 'field')) ||
+    (labels.some(mayBePassword) && containsSecret(text, 'file'))
   );
 }
 
@@ -183,8 +183,8 @@ function findSecretComments(
     const text = readBlock(file, block);
     return (
       (formerEntry.test(text) && block.comments.some(isAmongHidden)) ||
-      namesSecret(text) ||
-      namesSecret(lines.read(lineBefore)) ||
+      containsSecret(text, 'file') ||
+      containsSecret(lines.read(lineBefore), 'file') ||
       (isTrailing && /:\/\/\S+ #\S*@/.test(lines.read(lineBefore))) ||
       secrets.some(secret => text.includes(secret)) ||
       hideCredentials(text, { keepsOpaque: true }) !== text ||

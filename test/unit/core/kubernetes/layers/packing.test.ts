@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { bytesFromText, textFromBytes } from '#core/base/bytes';
-import type { LayerKind } from '#core/kubernetes/decodedValue';
+import type { LayerKind } from '#core/kubernetes/internal/layers/layer';
 import { LayerTooLargeError } from '#core/kubernetes/internal/layers/layer';
 import { snappy, snappyFrames } from '#core/kubernetes/internal/layers/snappy';
 import { packWithPackage, unpackFrame, zstandard } from '#core/kubernetes/internal/layers/zstandard';
