@@ -1,7 +1,8 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import type { LeftOutReason } from '#core/snapshot/backupParts';
-import { type BackupChain, listLeftOutParts } from '#core/snapshot/rebuildAccount';
+import { type BackupChain } from '#core/snapshot/backupParts';
+import { listLeftOutParts } from '#core/snapshot/rebuildAccount';
 import { firstNames, nameText, numberText } from '#report/messageText';
 
 const maxNamed = 3;

@@ -6,7 +6,8 @@
 import { emptyBytes } from '#core/base/bytes';
 import { isInRange, prefixRange, reachesRangeEnd } from '#core/base/keyRange';
 import { isIncompleteAt } from '#core/keyspace/keyspaceReader';
-import { type BackupChain, listLeftOutParts } from '#core/snapshot/rebuildAccount';
+import { type BackupChain } from '#core/snapshot/backupParts';
+import { listLeftOutParts } from '#core/snapshot/rebuildAccount';
 import type { Corruption, Source } from './source';
 
 /**

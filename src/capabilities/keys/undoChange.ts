@@ -9,7 +9,8 @@ import { type JournaledChange, runWithJournal } from '#core/writes/changeJournal
 import type { FormerStates } from '#core/writes/formerStates';
 import { undoMove } from '#core/writes/moveKeys';
 import { undoRewrite } from '#core/writes/rewriteValues';
-import { type UndoOptions, type UndoResult, undoChanges, undoDeletion } from '#core/writes/undo';
+import { undoChanges, undoDeletion } from '#core/writes/undo';
+import { type UndoOptions, type UndoResult } from '#core/writes/undoResult';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { quoted } from '#report/keyInput';
 import { keysText } from '#report/messageText';

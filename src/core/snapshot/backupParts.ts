@@ -2,10 +2,12 @@
  * A backup of gardener/etcd-backup-restore is a full snapshot, and the incremental ones after it. Their names say which
  * belong together.
  */
+
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { hasCode } from '../base/errors';
 import { fullPath } from '../base/regularFile';
+import { type SnapshotDescription } from './snapshotDescription';
 import { readPackedFormat } from './unpacking';
 
 /**
@@ -157,4 +159,10 @@ export function classifyPartFailure(error: unknown): LeftOutReason | undefined {
     return 'corrupted';
   }
   return error.facts.reason === 'tooLarge' ? 'unreadable' : undefined;
+}
+
+/** What has become of the parts of a backup. */
+export interface BackupChain extends UsedParts {
+  /** The full backup that was used; undefined if there is none. */
+  readonly base: SnapshotDescription | undefined;
 }

@@ -10,9 +10,10 @@ import { maxCompared } from './internal/wal/replay';
 import type { ReplayedLog } from './internal/wal/replayLog';
 import type { SegmentNames } from './logFiles';
 import { findLogFolder, listLogSegments } from './logFiles';
+import { logJobs } from './logJobs';
 import { openForReading } from './openSnapshot';
 import type { JobOptions } from './runJob';
-import { runInThread, runJob } from './runJob';
+import { runInThread, runJobOf } from './runJob';
 import type { DatedRevision } from './writeAheadLog';
 import { WriteAheadLog } from './writeAheadLog';
 
@@ -78,7 +79,7 @@ export async function openWriteAheadLog(
         fileSize: opened.reduce((sum, { size }) => sum + size, 0),
         indexes: dated.map(({ index }) => index),
       };
-      const log = await runJob('log', input, options).catch((error: unknown) => {
+      const log = await runJobOf(logJobs, 'log', input, options).catch((error: unknown) => {
         // A small log that is too much work for this thread. A separate one has a different limit.
         if (hasCode(error, 'snapshot.tooLarge') && error.facts.limit === maxCompared) {
           return runInThread('log', input, options);

@@ -1,11 +1,11 @@
 /** What a rebuild or a chain of backups has used, and how certain its keys are. */
 
-import type { ChainPart, UsedParts } from './backupParts';
+import type { ChainPart } from './backupParts';
+import { type BackupChain } from './backupParts';
 import type { JoinedLog } from './internal/rebuild/joinedLog';
 import type { SideAccount } from './internal/rebuild/sideState';
 import type { DatabaseFile } from './internal/rebuild/storedTree';
 import type { RevisionRange } from './revisionRanges';
-import type { SnapshotDescription } from './snapshotDescription';
 
 /** Some keys, of which only the first are named if there are very many. */
 export interface KeyList {
@@ -153,12 +153,6 @@ export function isRebuildCertain(account: RebuildAccount): boolean {
     log?.origin !== undefined,
   ];
   return !doubts.some(Boolean);
-}
-
-/** What has become of the parts of a backup. */
-export interface BackupChain extends UsedParts {
-  /** The full backup that was used; undefined if there is none. */
-  readonly base: SnapshotDescription | undefined;
 }
 
 export function listLeftOutParts({ parts }: Pick<BackupChain, 'parts'>): readonly ChainPart[] {

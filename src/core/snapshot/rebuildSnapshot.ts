@@ -3,6 +3,7 @@ import { dirname, join, sep } from 'node:path';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
 import { checkReplaceable, partialPath, removePartialFilesAtExit } from '../base/partialFiles';
 import { createPrivateFile, fullPath, type OpenFile, openRegularFile, syncFolder } from '../base/regularFile';
+import type { BackupChain } from './backupParts';
 import { namingPath } from './internal/indexedStore';
 import type { KeyChoices } from './internal/rebuild/chooseKeys';
 import type { LogOfSource } from './internal/rebuild/joinedLog';
@@ -10,9 +11,18 @@ import { maxSources, type RebuildFiles } from './internal/rebuild/rebuildFile';
 import type { DatabaseFile } from './internal/rebuild/storedTree';
 import { listLogSegments } from './logFiles';
 import { openForReading, readStatus } from './openSnapshot';
-import type { BackupChain, RebuildAccount } from './rebuildAccount';
+import type { RebuildAccount } from './rebuildAccount';
 import { type JobOptions, runInThread, runJob } from './runJob';
 import type { KineOrigin } from './snapshotDescription';
+
+declare module './internal/jobs/jobs' {
+  interface JobInputs {
+    readonly rebuild: RebuildFiles;
+  }
+  interface JobResults {
+    readonly rebuild: RebuildAccount;
+  }
+}
 
 /** A snapshot, or what a member has left. */
 export interface RebuildSource {

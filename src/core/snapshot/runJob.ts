@@ -8,6 +8,7 @@ import {
   type JobInputs,
   type JobName,
   type JobResults,
+  type Jobs,
 } from './internal/jobs/jobs';
 import { JobThread } from './internal/jobs/jobThread';
 import { follow, sharedPart } from './internal/keyIndex/joinParts';
@@ -42,14 +43,24 @@ const longestTurn = 8;
  * Runs a job on an open file without blocking the calling thread. The file must remain open until the promise settles.
  * @throws EtcdscopeError any error of the job, and `cancelled`.
  */
-export async function runJob<Name extends FileJobName>(
+export function runJob<Name extends FileJobName>(
+  name: Name,
+  input: JobInputs[Name] & Pick<JobFile, 'fileSize'>,
+  options: JobOptions,
+): Promise<JobResults[Name]> {
+  return runJobOf(fileJobs, name, input, options);
+}
+
+/** Like {@link runJob}, for the jobs of a different module. */
+export async function runJobOf<Name extends JobName>(
+  jobs: Jobs<Name>,
   name: Name,
   input: JobInputs[Name] & Pick<JobFile, 'fileSize'>,
   options: JobOptions,
 ): Promise<JobResults[Name]> {
   throwIfAborted(options.signal);
   return input.fileSize < worthAThread
-    ? await inTurns(fileJobs[name](input), options)
+    ? await inTurns(jobs[name](input), options)
     : await runInThread(name, input, options);
 }
 

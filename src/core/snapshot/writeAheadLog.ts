@@ -2,6 +2,7 @@
 
 import type { KeyEnd } from '../keyspace/deletedKeys';
 import type { KeyRevision } from '../keyspace/liveHistory';
+import type { BackupChain } from './backupParts';
 import { IndexedStore } from './internal/indexedStore';
 import { KeyIndex } from './internal/keyIndex/keyIndex';
 import type { EntryGap } from './internal/wal/logEntries';
@@ -10,7 +11,6 @@ import { LoggedValues } from './internal/wal/loggedValues';
 import { deletionCauses } from './internal/wal/recordedRows';
 import type { LogProblems, ReplayedLog } from './internal/wal/replayLog';
 import type { UnconfirmedWrites } from './internal/wal/unconfirmedWrites';
-import type { BackupChain } from './rebuildAccount';
 
 /** A revision with its approximate time, see {@link LogReport.times}. */
 export interface DatedRevision {

@@ -20,7 +20,7 @@ import { keyPagesBelow, readKeyPages } from './keyPages';
 import type { KnownState } from './knownStates';
 import { checkHistory } from './knownStates';
 import { settleChanges } from './settleChanges';
-import type { UndoOptions } from './undo';
+import type { UndoOptions } from './undoResult';
 
 export interface MovedKey {
   /** The revision that the key had under its old name. */

@@ -18,7 +18,7 @@ import type { KnownState } from './knownStates';
 import { checkHistory } from './knownStates';
 import { maxKnown } from './moveKeys';
 import { settleChanges } from './settleChanges';
-import type { UndoOptions, UndoResult } from './undo';
+import type { UndoOptions, UndoResult } from './undoResult';
 import { plainCodec } from './valueCodec';
 
 /**

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { EtcdscopeError, throwIfAborted } from '#core/base/errors';
 import { makeOwnFolder } from '#core/base/ownFolders';
 import { createPrivateFile } from '#core/base/regularFile';
+import type { BackupChain } from '#core/snapshot/backupParts';
 import { metaPagesEnd, readDatabaseLayout } from '#core/snapshot/databaseLayout';
 import { openForReading } from '#core/snapshot/openSnapshot';
-import type { BackupChain } from '#core/snapshot/rebuildAccount';
 import type { KineOrigin } from '#core/snapshot/snapshotDescription';
 import { digestBytes } from '#core/snapshot/snapshotDigest';
 import {

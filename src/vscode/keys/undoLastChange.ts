@@ -8,7 +8,7 @@ import { presentItems } from '#core/base/collections';
 import { hasCode, throwIfUnexpected } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import { readKeyAtRevision } from '#core/keyspace/readKey';
-import type { UndoResult } from '#core/writes/undo';
+import type { UndoResult } from '#core/writes/undoResult';
 import { commands } from '#manifest/commands';
 import { errorSentence } from '#report/errors/errorSentences';
 import { shortened } from '#report/messageText';

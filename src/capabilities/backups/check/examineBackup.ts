@@ -5,7 +5,7 @@ import { prefixRange } from '#core/base/keyRange';
 import { bootstrapPrefix, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
 import { collectMembers } from '#core/health/collectMembers';
 import { settleAsFact } from '#core/health/fact';
-import type { BackupChain } from '#core/snapshot/rebuildAccount';
+import type { BackupChain } from '#core/snapshot/backupParts';
 import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
 import { findDatabaseRelease, isOlderRelease } from '#core/snapshot/snapshotDescription';
 import { frontEnd } from '#report/frontEnd';

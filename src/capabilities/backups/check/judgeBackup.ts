@@ -6,8 +6,8 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
+import type { BackupChain } from '#core/snapshot/backupParts';
 import { describeSnapshot } from '#core/snapshot/openSnapshot';
-import type { BackupChain } from '#core/snapshot/rebuildAccount';
 import type { JobOptions } from '#core/snapshot/runJob';
 import type { KineOrigin, SnapshotDescription } from '#core/snapshot/snapshotDescription';
 import { keysText, numberText, shortened } from '#report/messageText';

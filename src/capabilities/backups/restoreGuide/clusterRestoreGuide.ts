@@ -1,7 +1,7 @@
 /** The facts that a restore plan is printed from. */
 
 import type { System } from '#core/nodes/nodeSetup';
-import type { BackupChain } from '#core/snapshot/rebuildAccount';
+import type { BackupChain } from '#core/snapshot/backupParts';
 import type { SnapshotDescription, SnapshotMember, SnapshotStatus } from '#core/snapshot/snapshotDescription';
 
 /** The cluster that the snapshot is to replace. */

@@ -10,8 +10,9 @@ import { hasCode, throwUnless } from '../../../base/errors';
 import { type OpenFile, openRegularFile, readRegularFile } from '../../../base/regularFile';
 import { readWireFields, WireReader } from '../../../kubernetes/wireReader';
 import { listLogSegments } from '../../../snapshot/logFiles';
+import { logJobs } from '../../../snapshot/logJobs';
 import { describeSnapshot, readWhileEtcdWrites } from '../../../snapshot/openSnapshot';
-import { type JobOptions, runJob } from '../../../snapshot/runJob';
+import { type JobOptions, runJobOf } from '../../../snapshot/runJob';
 import { findDatabaseRelease } from '../../../snapshot/snapshotDescription';
 import type { DataDirectory, DirectoryProblem } from '../../memberDirectory';
 
@@ -118,7 +119,7 @@ async function readLog(folder: string, options: JobOptions): Promise<DataDirecto
     }
     const segments = opened.map(({ handle, size }) => ({ file: handle.fd, fileSize: size }));
     const fileSize = opened.reduce((sum, { size }) => sum + size, 0);
-    return found && { ...(await runJob('logState', { segments, fileSize }, options)), files: found.names };
+    return found && { ...(await runJobOf(logJobs, 'logState', { segments, fileSize }, options)), files: found.names };
   } finally {
     await Promise.all(opened.map(({ handle }) => handle.close()));
   }

@@ -3,13 +3,9 @@
  * thread or interleaved with other work.
  */
 
-import type { LogState } from '../../logFiles';
-import type { RebuildAccount } from '../../rebuildAccount';
 import type { KineOrigin, SnapshotLease } from '../../snapshotDescription';
 import { sizeWithoutDigest } from '../../snapshotDigest';
-import type { LogArchive } from '../archive/unpackLogFiles';
 import { checkDigest, type DigestCheck } from '../checkDigest';
-import type { IncrementFiles, ReplayedIncrements } from '../increments/replayIncrements';
 import { buildKeyIndex } from '../keyIndex/buildKeyIndex';
 import type { KeyIndexData, ReadPart, SharedPart, SortedShare } from '../keyIndex/keyIndexData';
 import { type RecoveredIndex, recoverKeyIndex } from '../keyIndex/recoverKeyIndex';
@@ -17,15 +13,13 @@ import type { RowShare } from '../keyIndex/sortShare';
 import type { KineFiles } from '../kine/convertKine';
 import type { BucketShare } from '../pages/buckets';
 import type { JobFile } from '../pages/fileReads';
-import type { RebuildFiles } from '../rebuild/rebuildFile';
 import { countPastValues, type PastValuesFilter, type StoredValues } from '../survey/countPastValues';
 import { countLiveKeys, type LiveKeys } from '../survey/liveKeys';
 import { findRemnants, type Remnants } from '../survey/remnants';
 import { readStoredLeases } from '../survey/storedLeases';
 import { type FileSurvey, surveyFile } from '../survey/surveyFile';
-import { readLogState } from '../wal/logState';
-import { type LogFiles, type ReplayedLog, replayLog } from '../wal/replayLog';
 
+/** The modules for logs and for rebuilding add their jobs to this interface, and to the next. */
 export interface JobResults {
   readonly index: KeyIndexData;
   readonly recoveredIndex: RecoveredIndex;
@@ -38,11 +32,6 @@ export interface JobResults {
   readonly pastValues: StoredValues;
   readonly remnants: Remnants;
   readonly leases: readonly SnapshotLease[];
-  readonly log: ReplayedLog;
-  readonly logState: LogState;
-  readonly increments: ReplayedIncrements;
-  readonly unpackedLog: undefined;
-  readonly rebuild: RebuildAccount;
   readonly kine: KineOrigin;
 }
 
@@ -63,11 +52,6 @@ export interface JobInputs {
   readonly pastValues: JobFile & { readonly filter: PastValuesFilter };
   readonly remnants: JobFile;
   readonly leases: JobFile;
-  readonly log: LogFiles;
-  readonly logState: { readonly segments: readonly JobFile[] };
-  readonly increments: IncrementFiles;
-  readonly unpackedLog: LogArchive;
-  readonly rebuild: RebuildFiles;
   readonly kine: KineFiles;
 }
 
@@ -86,9 +70,7 @@ export type FileJobName =
   | 'digest'
   | 'pastValues'
   | 'remnants'
-  | 'leases'
-  | 'log'
-  | 'logState';
+  | 'leases';
 
 export const fileJobs: Jobs<FileJobName> = {
   index: ({ file, fileSize }) => buildKeyIndex(file, sizeWithoutDigest(fileSize)),
@@ -99,6 +81,4 @@ export const fileJobs: Jobs<FileJobName> = {
   pastValues: ({ file, fileSize, filter }) => countPastValues(file, sizeWithoutDigest(fileSize), filter),
   remnants: ({ file, fileSize }) => findRemnants(file, sizeWithoutDigest(fileSize)),
   leases: ({ file, fileSize }) => readStoredLeases(file, sizeWithoutDigest(fileSize)),
-  log: replayLog,
-  logState: ({ segments }) => readLogState(segments),
 };

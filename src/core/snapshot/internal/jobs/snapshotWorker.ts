@@ -2,6 +2,7 @@
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { errorWithoutMessage, isEtcdscopeError } from '../../../base/errors';
+import { logJobs } from '../../logJobs';
 import { sizeWithoutDigest } from '../../snapshotDigest';
 import { unpackLogFiles } from '../archive/unpackLogFiles';
 import { replayIncrements } from '../increments/replayIncrements';
@@ -18,6 +19,7 @@ const reportInterval = 100;
 
 const jobs: Jobs<JobName> = {
   ...fileJobs,
+  ...logJobs,
   indexPart: ({ file, fileSize, share }) => buildIndexPart(file, sizeWithoutDigest(fileSize), share),
   sortedShare: ({ parts, share }) => atOnce(() => sortShare(parts, share)),
   joinedIndex: ({ parts, shares }) => atOnce(() => joinParts(parts, shares)),
