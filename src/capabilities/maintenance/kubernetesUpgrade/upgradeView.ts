@@ -62,6 +62,7 @@ export function upgradeView(check: UpgradeCheck): ReportView<ObjectsButton> {
   ];
   // Objects that the user cannot read may have any version.
   const unused = stored.customResources.filter(({ unusedVersions }) => unusedVersions.length > 0 && !isPartial);
+  const verdict = decideVerdict(check, parts);
   return {
     title: l10n.t('Kubernetes Upgrade to {release}', { release }),
     facts: [
@@ -69,8 +70,8 @@ export function upgradeView(check: UpgradeCheck): ReportView<ObjectsButton> {
       l10n.t('{keys} at revision {revision}', { keys: keysText(keys), revision: numberText(revision) }),
       dateTimeText(time, textLanguage),
     ],
-    ...notice(check),
-    verdict: decideVerdict(check, parts),
+    ...notice(check, verdict),
+    verdict,
     sections: presentItems([
       findings.length > 0 && findingSection(findings),
       unused.length > 0 && {
@@ -103,11 +104,11 @@ function findingSection(findings: readonly ReportFinding<ObjectsButton>[]): Repo
   };
 }
 
-/** Returns what limits the whole report. */
-function notice(check: UpgradeCheck): Pick<ReportView, 'notice'> {
+/** Returns what limits the whole report, unless the headline says it. */
+function notice(check: UpgradeCheck, { detail }: ReportView['verdict']): Pick<ReportView, 'notice'> {
   const sentences = presentItems([
     check.isPartial && gapText('permissions'),
-    ...checkGaps(check),
+    ...checkGaps(check).filter(gap => !detail?.includes(gap)),
     !check.isCurrent && notCurrentText(),
   ]);
   return sentences.length > 0 ? { notice: [sentences.join(' ')] } : {};

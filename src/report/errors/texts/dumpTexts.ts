@@ -186,7 +186,10 @@ function describeOtherFormat(format: string | undefined, path: string): string {
     case 'fields':
       return l10n.t('{0} is the output of etcdctl get -w fields. Run etcdctl get again with -w json.', path);
     case 'snapshot':
-      return l10n.t('{0} is a snapshot, not a text file of keys. Restore its keys, or export them first.', path);
+      return l10n.t(
+        '{0} is a snapshot, not a text file of keys. Restore its keys with etcdscope restore --from FILE, or export them first with etcdscope export --snapshot FILE.',
+        path,
+      );
     case 'packed':
       return l10n.t('{0} is compressed, encrypted or an archive. Unpack it first.', path);
     case 'largeText':
