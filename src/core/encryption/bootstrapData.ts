@@ -5,13 +5,15 @@
  * Source: k3s-io/k3s at c5b15879 (February 2026), pkg/cluster/encrypt.go, pkg/clientaccess/token.go and
  * pkg/bootstrap/bootstrap.go.
  */
+
 import { createDecipheriv, createHash, pbkdf2Sync } from 'node:crypto';
 import { bytesFromText } from '../base/bytes';
 import { isRecord } from '../base/collections';
 import { EtcdscopeError } from '../base/errors';
+import { prefixRange } from '../base/keyRange';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 
-export const bootstrapPrefix = '/bootstrap/';
+const bootstrapPrefix = '/bootstrap/';
 
 const hashDigits = 12;
 const rounds = 4096;
@@ -61,4 +63,10 @@ function decryptFiles(value: Uint8Array, password: string): unknown {
     // The error of JSON would quote keys.
     return undefined;
   }
+}
+
+/** Returns true for a store of k3s or RKE2. @throws any error of the reader. */
+export async function hasBootstrapData(reader: KeyspaceReader): Promise<boolean> {
+  const { count } = await reader.range({ ...prefixRange(bytesFromText(bootstrapPrefix)), countOnly: true });
+  return count > 0;
 }

@@ -39,7 +39,8 @@ describe('a restore plan that is carried out as printed @newEtcd @slow', functio
   /** Runs a block on the node that its work folder names. All of them share this machine. */
   async function paste(block = '', node = cluster.nodes.find(({ name }) => block.includes(`-${name}`))): Promise<void> {
     if (node) {
-      await node.shell(block.replace(/^data=.*/m, `data=${node.folder}/data`));
+      const completed = block.replaceAll('NODE_ADDRESS', '127.0.0.1').replace(/^data=.*/m, `data=${node.folder}/data`);
+      await node.shell(completed);
     } else {
       assert.equal((await runCommandLine(block.split('\netcdscope ')[1]?.split(' ') ?? [])).code, 0);
     }

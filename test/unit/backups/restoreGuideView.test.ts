@@ -57,6 +57,17 @@ describe('a restore plan in words', () => {
     assert.match(textOf({ fault: 'The digest is wrong.' }), /✕ The backup is not usable.*The digest is wrong/s);
   });
 
+  it('never takes a loopback address for that of a machine', () => {
+    const local = [{ name: 'default', peerUrls: ['http://localhost:2380'], ...voter }];
+    const cluster = { name: 'production', revision: 2460n, hasQuorum: false, isOther: false, members: local };
+    assert.match(textOf({ cluster }), /in place of NODE_ADDRESS.*repair --ssh NODE_ADDRESS /s);
+    assert.doesNotMatch(textOf({ cluster, system: 'talos' }), /--nodes=(?!NODE_ADDRESS)/);
+  });
+
+  it('says in its headline that a snapshot is not of k3s', () => {
+    assert.match(textOf({ system: 'k3s', lacksBootstrapData: true }), /✕ This is no snapshot of k3s/);
+  });
+
   it('has a command for each member, which raises the revision above all that clients have seen', () => {
     const text = textOf({
       cluster: { name: 'production', revision: 2460n, hasQuorum: false, isOther: false, members },

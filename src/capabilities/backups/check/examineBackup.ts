@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { emptyBytes } from '#core/base/bytes';
 import { throwIfUnexpected } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
-import { bootstrapPrefix, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
+import { hasBootstrapData, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
 import { collectMembers } from '#core/health/collectMembers';
 import { settleAsFact } from '#core/health/fact';
 import type { BackupChain } from '#core/snapshot/backupParts';
@@ -189,8 +189,7 @@ async function judgePki(
 
 /** Returns undefined unless the backup is of k3s or RKE2. */
 async function judgeToken({ reader }: SnapshotSource, { keyFile }: Expectations): Promise<Judgment | undefined> {
-  const { count } = await reader.range({ ...prefixRange(bytesFromText(bootstrapPrefix)), countOnly: true });
-  if (count === 0) {
+  if (!(await hasBootstrapData(reader))) {
     return undefined;
   }
   const given = keyFile === undefined ? undefined : await readKeyFile(keyFile);

@@ -53,6 +53,8 @@ export interface ClusterRestoreGuide {
   readonly isCertain?: boolean;
   readonly isOfKine?: boolean;
   readonly hasKubernetes: boolean;
+  /** True if the system is k3s or RKE2, but the snapshot lacks the key in which they keep their certificates. */
+  readonly lacksBootstrapData?: boolean;
   /** The keys with which values are encrypted; undefined if the values could not be read. */
   readonly keyNames: readonly string[] | undefined;
   /** Those among them that the given EncryptionConfiguration lacks. */

@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, throwIfUnexpected } from '#core/base/errors';
 import { fullPath } from '#core/base/regularFile';
 import type { Shape, ShapeType } from '#core/base/shape';
+import { hasBootstrapData } from '#core/encryption/bootstrapData';
 import { collectMembers } from '#core/health/collectMembers';
 import { settleAsFact } from '#core/health/fact';
 import { hasAlarm, highestInStatuses } from '#core/health/quorum';
@@ -112,6 +113,9 @@ async function prepareRestoreGuide(
     hasKubernetes: distributionOf(known).isPlainEtcd
       ? (await storesKubernetes(reader)) === true
       : (await namespaceKeys(reader, 'kube-system', '')).length > 0,
+    // A write-ahead log can lack any key.
+    lacksBootstrapData:
+      source.kind === 'snapshot' && distributionOf(known).storesEncryptionKeys && !(await hasBootstrapData(reader)),
     madeAt: Date.now(),
     keyNames: needs?.keyNames,
     plaintextNeed: needs && describePlaintextNeed(needs),

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { shellWord } from '#core/base/shellQuoting';
 import { distributionOf } from '#core/nodes/distributions';
-import { hostOfUrl } from '#core/nodes/urlParts';
+import { setupPlaceholders } from '#core/nodes/nodeSetup';
 import { findDatabaseRelease, isOlderRelease } from '#core/snapshot/snapshotDescription';
 import { about } from '#report/buttons';
 import { frontEnd } from '#report/frontEnd';
@@ -19,7 +19,7 @@ import {
   type ReportView,
 } from '#report/reportView';
 import type { ClusterRestoreGuide } from './clusterRestoreGuide';
-import { chooseMembers, labelMember, restoreSections } from './restoreSections';
+import { chooseMembers, hostOfMember, labelMember, restoreSections } from './restoreSections';
 import { describeSystem } from './systemTexts';
 
 const maxNamed = 9;
@@ -58,7 +58,7 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
 
 function repairSection(plan: ClusterRestoreGuide): ReportSection {
   const words = [
-    ...chooseMembers(plan).map(({ peerUrls }) => `--ssh ${shellWord(hostOfUrl(peerUrls[0]))}`),
+    ...chooseMembers(plan).map(member => `--ssh ${shellWord(hostOfMember(member))}`),
     ...(plan.gone ?? []).map(name => `--gone ${shellWord(name)}`),
     `--from ${shellWord(plan.sources[0] ?? '')}`,
   ];
@@ -82,6 +82,11 @@ function needsSection(plan: ClusterRestoreGuide): ReportSection {
   const listed = (names: readonly string[]) => firstNames(names.map(nameText), maxNamed);
   const items = [
     restored.length > 0 && describeMachines(listed(restored.map(labelMember))),
+    restored.some(member => hostOfMember(member) === setupPlaceholders.host) &&
+      l10n.t(
+        'The address of each machine in place of {0}. Its member has only a loopback address, which names no machine.',
+        setupPlaceholders.host,
+      ),
     omitted.length > 0 &&
       l10n.t(
         'Not restored: {0}. Such a member can still serve the old data, so it must stay off. A learner is restored if all voting members are gone.',
@@ -114,11 +119,17 @@ function needsSection(plan: ClusterRestoreGuide): ReportSection {
 }
 
 /** Returns why the restored cluster would fail. */
-function obstacleVerdict({
-  description,
-  cluster,
-  missingKeys = [],
-}: ClusterRestoreGuide): ReportView['verdict'] | undefined {
+function obstacleVerdict(plan: ClusterRestoreGuide): ReportView['verdict'] | undefined {
+  const { description, cluster, missingKeys = [] } = plan;
+  if (plan.lacksBootstrapData) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('This is no snapshot of {0}: it has no key below /bootstrap/', distributionOf(plan).label),
+      detail: l10n.t(
+        'A server keeps its certificates there, and cannot start without them. Check the system and the file.',
+      ),
+    };
+  }
   const release = findDatabaseRelease(description);
   if (release && cluster?.release && isOlderRelease(cluster.release, release)) {
     return {

@@ -3,7 +3,9 @@
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '#core/base/collections';
+import { isLoopbackUrl } from '#core/base/localAddresses';
 import { assumeSetup, distributionOf } from '#core/nodes/distributions';
+import { setupPlaceholders } from '#core/nodes/nodeSetup';
 import { type NodeStep, nameRun } from '#core/nodes/nodeStep';
 import { chooseRevision, type RestoreInput, type RestorePhase, restorePhases } from '#core/nodes/planRestore';
 import { hostOfUrl } from '#core/nodes/urlParts';
@@ -72,13 +74,18 @@ export function labelMember({ name, id }: SnapshotMember): string {
   return name || id.toString(16);
 }
 
+/** A loopback address would lead to the user's own machine, or with talosctl to any node. */
+export function hostOfMember({ peerUrls: [url = ''] }: SnapshotMember): string {
+  return isLoopbackUrl(url) ? setupPlaceholders.host : hostOfUrl(url);
+}
+
 function assumeNodes(guide: ClusterRestoreGuide): RestoreInput['nodes'] {
   const { system, dataDirectory } = guide;
   const [first = assumeSetup(system, { host: 'NODE', dataDirectory }), ...others] = chooseMembers(guide).map(
     (member, index) => {
       const { peerUrls, clientUrls } = member;
       return assumeSetup(system, {
-        host: hostOfUrl(peerUrls[0]),
+        host: hostOfMember(member),
         name: /^\w[^,=\s]*$/.test(labelMember(member)) ? labelMember(member) : `member-${index + 1}`,
         peerUrl: peerUrls.filter(url => !url.includes(',')).join(),
         dataDirectory,
