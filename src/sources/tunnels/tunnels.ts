@@ -5,6 +5,7 @@
 
 import { getOrCreate } from '#core/base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
+import { backoffPause } from '#core/base/timers';
 import type { Endpoint } from '#core/etcd/endpoint';
 import type { LocalAddress, Route, Transport } from '#core/etcd/transport';
 import { type Destination, maxStartMilliseconds, programError } from './tunnelPrograms';
@@ -134,7 +135,7 @@ export class Tunnels implements Transport {
 
   private end(tunnel: Tunnel, run: Run, error: EtcdscopeError): void {
     if (tunnel.run === run) {
-      const delay = tunnel.failures === 0 ? 0 : Math.min(minBackoff * 2 ** (tunnel.failures - 1), maxBackoff);
+      const delay = backoffPause(tunnel.failures, minBackoff, maxBackoff);
       tunnel.run = undefined;
       tunnel.failures++;
       tunnel.backoff = { until: performance.now() + delay, error };

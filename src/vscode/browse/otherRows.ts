@@ -5,6 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasGap } from '#capabilities/sourceGaps';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '#core/base/errors';
+import { backoffPause } from '#core/base/timers';
 import type { Connection } from '../shared/connections/connection';
 import type { Log } from '../shared/log';
 import type { ConnectionTree } from './connectionTree';
@@ -109,7 +110,8 @@ async function awaitRows(tree: ConnectionTree, { parent, error, isVisible, chang
   }
   awaited.add(level);
   let problem = error;
-  for (let pause = firstPause; await passes(pause, tree.signal); ) {
+  let outages = 0;
+  while (await passes(backoffPause(outages + 1, firstPause, maxPause), tree.signal)) {
     if (!isVisible()) {
       continue;
     }
@@ -122,7 +124,7 @@ async function awaitRows(tree: ConnectionTree, { parent, error, isVisible, chang
       (reason: unknown) => reason,
     );
     if (isOutage(problem)) {
-      pause = Math.min(2 * pause, maxPause);
+      outages++;
     } else if (problem !== undefined || before !== undefined || level.rows.length > 0) {
       break;
     }

@@ -4,6 +4,7 @@ import { Client, type ClientOptions, connectivityState, type Metadata, type Serv
 import { onAbort, withSignal } from '../../base/abortSignals';
 import { getOrCreate } from '../../base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../../base/errors';
+import { backoffPause } from '../../base/timers';
 import type { Endpoint } from '../endpoint';
 import { addressOf, type Target, type Transport } from '../transport';
 import { Link, pingInterval } from './link';
@@ -36,7 +37,7 @@ const minRedialPause = 50;
 const maxRedialPause = 8000;
 
 export class MemberChannel {
-  private redialPause = 0;
+  private redials = 0;
   private redialedAt = Number.NEGATIVE_INFINITY;
   /** Why a client was given up. gRPC would throw an error without a code for a further call on it. */
   private readonly abandoned = new WeakMap<Client, EtcdscopeError>();
@@ -170,12 +171,12 @@ export class MemberChannel {
    */
   redial(client: Client, reason: EtcdscopeError): void {
     const elapsed = performance.now() - this.redialedAt;
+    const isTooSoon = elapsed < backoffPause(this.redials, minRedialPause, maxRedialPause);
     // Closing a connection can end a port forward (kubernetes/kubernetes#111825).
-    if (this.client !== client || this.options.transport || elapsed < this.redialPause) {
+    if (this.client !== client || this.options.transport || isTooSoon) {
       return;
     }
-    const isRepeated = elapsed < 2 * maxRedialPause;
-    this.redialPause = isRepeated ? Math.min(this.redialPause * 2, maxRedialPause) : minRedialPause;
+    this.redials = elapsed < 2 * maxRedialPause ? this.redials + 1 : 1;
     this.redialedAt = performance.now();
     this.abandon(client, hasCode(reason, 'cluster.noLeader') ? reason : undefined);
   }

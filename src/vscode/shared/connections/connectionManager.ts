@@ -2,6 +2,7 @@ import { type Protection, refuseIfReadOnly, withProtection } from '#capabilities
 import { type Disposable, toDisposable } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 import { EtcdscopeError, hasCode, throwIfUnanswered } from '#core/base/errors';
+import { backoffPause } from '#core/base/timers';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { ClusterCondition } from '#core/health/clusterCondition';
 import type { ClusterFacts } from '#core/health/healthFacts';
@@ -371,8 +372,7 @@ class ConnectionChecks implements Disposable {
       work: async signal => {
         failures = (await this.check(id, signal)) ? 0 : failures + 1;
       },
-      pauseAfter: elapsed =>
-        failures === 0 ? interval - elapsed : Math.min(firstRetry * 2 ** Math.min(failures - 1, 10), maxRetry),
+      pauseAfter: elapsed => (failures === 0 ? interval - elapsed : backoffPause(failures, firstRetry, maxRetry)),
     });
   }
 }

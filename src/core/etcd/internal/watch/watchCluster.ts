@@ -3,7 +3,7 @@
  */
 
 import { type ErrorCode, type EtcdscopeError, isEtcdscopeError } from '../../../base/errors';
-import { pause } from '../../../base/timers';
+import { backoffPause, pause } from '../../../base/timers';
 import type { WatchOptions, WatchUpdate } from '../../watchKeys';
 import type { Cluster } from '../cluster';
 import { isLearnerRefusal } from '../translateError';
@@ -71,7 +71,7 @@ export async function* watchCluster(
     learners = 0;
     attempt++;
     member = (member + 1) % cluster.endpoints.length;
-    const delayMilliseconds = Math.min(firstDelay * 2 ** Math.min(attempt - 1, 10), maxDelay);
+    const delayMilliseconds = backoffPause(attempt, firstDelay, maxDelay);
     yield [{ type: 'reconnecting', error: failure, attempt, delayMilliseconds }];
     await pause(delayMilliseconds, signal);
   }
