@@ -1,6 +1,7 @@
 /** Live rows and watches on members in trouble, directly and behind the proxies of etcd. The judge is a fresh read. */
 
 import assert from 'node:assert/strict';
+import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { bytesFromText as bytes, latin1FromBytes } from '#core/base/bytes';
@@ -182,37 +183,91 @@ describe('live rows and watches with something in between @slow', function () {
     }
   }
 
+  /** `write` changes so many keys, to a value that depends on their number. */
+  async function startRestorable(way: 'grpc-proxy' | 'gateway') {
+    const etcd = await startRestorableEtcd();
+    stops.push(etcd.stop);
+    const write = (count: number) =>
+      etcd.asColleague(store =>
+        Promise.all(
+          Array.from({ length: count }, (_, index) => store.put(bytes(`app/${index}`), bytes(`of ${count}`))),
+        ),
+      );
+    const binaries = await findEtcd(etcdVersionUnderTest());
+    return { etcd, write, proxy: await startBetween({ binaries, endpoints: etcd.endpoints }, way) };
+  }
+
+  function record(store: EtcdStore): WatchRecorder {
+    const watch = new WatchRecorder(store, { ...range, isVerified: true });
+    stops.push(() => watch.stop());
+    return watch;
+  }
+
+  async function assertReportsRestore(watch: WatchRecorder): Promise<void> {
+    const end = await Promise.race([watch.ended, sleep(90_000, undefined, { ref: false })]);
+    assert.ok(hasCode(end, 'cluster.replaced'), inspect(watch.states.at(-1)));
+  }
+
   for (const way of ['grpc-proxy', 'gateway'] as const) {
     it(`report a restore behind ${way}, also if the cluster soon passes its former revision`, async () => {
-      const etcd = await startRestorableEtcd();
-      stops.push(etcd.stop);
-      const write = (count: number) =>
-        etcd.asColleague(store =>
-          Promise.all(
-            Array.from({ length: count }, (_, index) => store.put(bytes(`app/${index}`), bytes(`of ${count}`))),
-          ),
-        );
+      const { etcd, write, proxy } = await startRestorable(way);
       const backup = await etcd.backUp();
       await write(60);
-      const binaries = await findEtcd(etcdVersionUnderTest());
-      const proxy = await startBetween({ binaries, endpoints: etcd.endpoints }, way);
       const { live } = await follow([proxy]);
       // As `etcdscope watch`, it has a connection of its own, and has read no value.
-      const watch = new WatchRecorder(await open([proxy]), { ...range, isVerified: true });
-      stops.push(() => watch.stop());
+      const watch = record(await open([proxy]));
       await watch.untilState('confirmed');
       await write(1);
       await watch.untilEvents(1);
       await etcd.restore(backup);
       await write(200);
-      const end = await Promise.race([watch.ended, sleep(90_000, undefined, { ref: false })]);
-      assert.ok(hasCode(end, 'cluster.replaced'), inspect(watch.states.at(-1)));
+      await assertReportsRestore(watch);
       await eventually(
         'the rows',
         () => live.freshness.kind === 'stale' && hasCode(live.freshness.error, 'cluster.replaced'),
       );
     });
+
+    it(`report a restore behind ${way} if events of the new history arrive before any read returns`, async () => {
+      const { etcd, write, proxy } = await startRestorable(way);
+      const front = await startFailingProxy(Number(new URL(proxy).port));
+      stops.push(front.close);
+      const watch = record(await open([front.endpoint]));
+      await watch.untilState('confirmed');
+      // These writes are in the backup, so they prove nothing.
+      for (const count of [1, 2, 3]) {
+        await write(1);
+        await watch.untilEvents(count);
+      }
+      const backup = await etcd.backUp();
+      await write(1);
+      await watch.untilEvents(4);
+      front.decide = () => 'overloaded';
+      await etcd.restore(backup);
+      await write(200);
+      const held: Readable[] = [];
+      front.observe = (method, response) => method === 'KV/Range' && held.push(response.pause());
+      front.decide = () => undefined;
+      await watch.untilEvents(5);
+      front.observe = () => undefined;
+      for (const response of held) {
+        response.resume();
+      }
+      await assertReportsRestore(watch);
+    });
   }
+
+  it('report a restore behind grpc-proxy after values of the new history were read on the same connection', async () => {
+    const { etcd, write, proxy } = await startRestorable('grpc-proxy');
+    const store = await open([proxy]);
+    const backup = await etcd.backUp();
+    await write(1);
+    await store.range(range);
+    await etcd.restore(backup);
+    await write(200);
+    await retryWhile('the proxy to reach etcd', isOutage, () => store.range(range));
+    await assertReportsRestore(record(store));
+  });
 
   describe('behind a proxy that fails only watches', () => {
     async function startBehindProxy() {

@@ -186,6 +186,7 @@ export class Cluster {
     const token = await this.authentication.current(settings.signal);
     const client = await channel.ready(settings.signal);
     throwIfAborted(settings.signal);
+    this.history.willUse(client);
     const metadata = createMetadata(token, settings.needsLeader);
     const facts = { endpoint: channel.endpoint.url, ...settings.facts };
     const openedAt = performance.now();

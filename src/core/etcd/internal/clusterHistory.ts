@@ -32,7 +32,7 @@ export interface CheckedConnection {
 }
 
 /**
- * The latest write whose value was read. After a second restore of the same backup, the numbers of a
+ * A write whose value was read. After a second restore of the same backup, the numbers of a
  * {@link HistoryMark} can all be as before, but this revision has a different write.
  */
 interface Witness {
@@ -47,6 +47,9 @@ interface Witness {
 
 type WitnessedWrite = Pick<KeyValue, 'key' | 'modRevision'> & { readonly value?: Uint8Array | undefined };
 
+/** Connections that are never checked must not add witnesses without end. */
+const maxWitnesses = 8;
+
 export class ClusterHistory {
   private readonly ends = new Emitter<EtcdscopeError>();
   private error: EtcdscopeError | undefined;
@@ -54,7 +57,15 @@ export class ClusterHistory {
   private readonly checks = new WeakMap<object, Promise<void>>();
   /** The connection that first reported the history, so there is nothing to compare it with. */
   private first: object | undefined;
-  private witness: Witness | undefined;
+  /**
+   * Oldest first. Values of a new history can arrive before a check, and must not replace what would expose them. So a
+   * witness stays until the next check if a restart can have followed it unnoticed: the last one before a new
+   * connection and, because a proxy keeps its connections, the last one before a check and the first one after it.
+   */
+  private witnesses: readonly Witness[] = [];
+  /** So many of the next witnesses are added to the latest one, instead of replacing it. */
+  private addedWitnesses = 2;
+  private readonly usedClients = new WeakSet<object>();
 
   /** When the revisions of this history were written. */
   readonly clock = new RevisionClock();
@@ -81,6 +92,7 @@ export class ClusterHistory {
     request: Request,
   ): Promise<Response> {
     const key = method.agreedKey?.(request);
+    this.willUse(connection.client);
     if (!this.mark) {
       this.first = connection.client;
     }
@@ -122,6 +134,14 @@ export class ClusterHistory {
     const { mark } = this;
     this.learn(header);
     return !isBehind(header, mark);
+  }
+
+  /** Call this before anything is received over a connection, because a new one can lead to a new history. */
+  willUse(client: object): void {
+    if (!this.usedClients.has(client)) {
+      this.usedClients.add(client);
+      this.addedWitnesses ||= 1;
+    }
   }
 
   /** Processes the revision of an event. */
@@ -183,7 +203,7 @@ export class ClusterHistory {
     if (earlier && !isRepeated) {
       return earlier;
     }
-    const check = this.askMember(ask, key, earlier || client === this.first ? undefined : this.witness);
+    const check = this.askMember(ask, key, earlier || client === this.first ? [] : this.witnesses);
     this.checks.set(client, check);
     check.catch(() => {
       if (this.checks.get(client) === check) {
@@ -198,23 +218,25 @@ export class ClusterHistory {
     let latest: WitnessedWrite | undefined;
     for (const each of keyValues) {
       // An empty value can be one that was not requested.
-      if (each.value?.length && each.modRevision > (latest?.modRevision ?? this.witness?.revision ?? 0n)) {
+      if (each.value?.length && each.modRevision > (latest?.modRevision ?? this.witnesses.at(-1)?.revision ?? 0n)) {
         latest = each;
       }
     }
     if (latest?.value) {
       const { key, modRevision: revision, value } = latest;
-      this.witness = { memberId, key: new Uint8Array(key), revision, digest: digestOfValue(value) };
+      const kept = this.addedWitnesses > 0 ? this.witnesses.slice(1 - maxWitnesses) : this.witnesses.slice(0, -1);
+      this.witnesses = [...kept, { memberId, key: new Uint8Array(key), revision, digest: digestOfValue(value) }];
+      this.addedWitnesses = Math.max(0, this.addedWitnesses - 1);
     }
   }
 
-  /** Compares the revision and the raft log of one member with the known history, in three or four small calls. */
-  private async askMember(ask: Send, key: Uint8Array, witness: Witness | undefined): Promise<void> {
+  /** Compares the revision and the raft log of one member with the known history, in a few small calls. */
+  private async askMember(ask: Send, key: Uint8Array, witnesses: readonly Witness[]): Promise<void> {
     const known = this.mark;
     const readHeader = async () => (await ask(rangeMethod, { key, countOnly: true })).header;
     const first = await readHeader();
     const log = await readLog(ask);
-    if (known && (isReplaced(first, log, known) || (witness && (await contradicts(ask, witness))))) {
+    if (known && (isReplaced(first, log, known) || (await this.contradictsAny(ask, witnesses)))) {
       throw this.end(first.revision);
     }
     this.learn(first);
@@ -224,6 +246,17 @@ export class ClusterHistory {
       const last = await readHeader();
       this.learn(last, log.index - last.revision);
     }
+  }
+
+  /** Compares witnesses with the member, and drops all but the latest of them. */
+  private async contradictsAny(ask: Send, witnesses: readonly Witness[]): Promise<boolean> {
+    const answers = await Promise.all(witnesses.map(witness => contradicts(ask, witness)));
+    const latest = witnesses.at(-1);
+    if (latest) {
+      this.witnesses = [latest, ...this.witnesses.filter(({ revision }) => revision > latest.revision)];
+      this.addedWitnesses = 2;
+    }
+    return answers.includes(true);
   }
 
   private learn({ clusterId, revision, raftTerm }: ResponseHeader, otherEntries?: bigint): void {

@@ -54,6 +54,8 @@ interface Reading {
   readonly signal: AbortSignal;
   /** The revision of the latest progress response, reliable or not. */
   reportedRevision?: bigint;
+  /** False behind `etcd grpc-proxy`, which passes on only the notifications that the server sends on its own. */
+  hasAnsweredProgress?: boolean;
   /** True while the consumer waits for the next message. */
   isDrained?: boolean;
   /** The latest confirmation that was not delivered yet. */
@@ -242,6 +244,7 @@ export class WatchSession {
       return isContinued || this.wasRejected ? undefined : live;
     }
     reading.reportedRevision = revision;
+    reading.hasAnsweredProgress ||= answer.watchId === watchIdOfAll;
     this.isBehind = false;
     if (this.options.isProgressEarly) {
       return { type: 'progress', revision: laterRevision(revision, this.position.completeRevision ?? 0n) };
@@ -291,7 +294,7 @@ export class WatchSession {
         reachedRevision,
         isDrained: () => reading.isDrained === true,
         requestProgress: () => stream.requestProgress(),
-        hasReportedProgress: () => reading.reportedRevision !== undefined,
+        hasReportedProgress: () => reading.hasAnsweredProgress === true,
         confirm,
       },
       {
