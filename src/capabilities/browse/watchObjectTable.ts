@@ -3,7 +3,8 @@
 import * as l10n from '@vscode/l10n';
 import { onAbort } from '#core/base/abortSignals';
 import { EtcdscopeError } from '#core/base/errors';
-import { LiveRows, type LiveScope, type RowChange, type RowsFreshness } from '#core/etcd/liveRows';
+import type { Freshness } from '#core/etcd/changeFollower';
+import { LiveRows, type LiveScope, type RowChange } from '#core/etcd/liveRows';
 import { isFatalToConnection } from '#core/etcd/watchKeys';
 import type { ObjectCells } from '#core/inspection/objectCells';
 import { numberText } from '#report/messageText';
@@ -151,7 +152,7 @@ async function* takeChanges(
 }
 
 /** @throws the error of a first read that has failed, and one after which the rows are not followed. */
-function throwIfEnded(freshness: RowsFreshness): void {
+function throwIfEnded(freshness: Freshness): void {
   if (freshness.kind !== 'stale') {
     return;
   }
@@ -165,7 +166,7 @@ function throwIfEnded(freshness: RowsFreshness): void {
 class WatchNotices {
   wasInterrupted = false;
   /** Since the table was last live. */
-  private readonly reportedKinds = new Set<RowsFreshness['kind']>();
+  private readonly reportedKinds = new Set<Freshness['kind']>();
   private readonly reportedGaps = new Set<string>();
   private isFirst = true;
 
@@ -198,7 +199,7 @@ class WatchNotices {
     this.reportFreshness(freshness);
   }
 
-  private reportFreshness(freshness: RowsFreshness): void {
+  private reportFreshness(freshness: Freshness): void {
     const { reportedKinds } = this;
     const report = (sentence: string) => this.context.warn?.(`${utcTimeText(Date.now())}: ${sentence}`);
     const problem = freshnessText(freshness);

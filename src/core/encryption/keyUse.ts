@@ -1,13 +1,14 @@
 /** Follows which keys the API servers write with, during a key rollout. */
 
+import { onAbort } from '../base/abortSignals';
 import { bytesFromText, latin1FromBytes } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
-import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
-import { prefixRange } from '../base/keyRange';
-import type { KeyValue } from '../base/keyValue';
-import { pause } from '../base/timers';
-import type { WatchEvent, WatchOptions, WatchUpdate } from '../etcd/watchKeys';
+import { EtcdscopeError } from '../base/errors';
+import { type KeyValue, laterRevision } from '../base/keyValue';
+import { ChangeFollower, type Freshness } from '../etcd/changeFollower';
+import type { Watchable, WatchEvent } from '../etcd/watchKeys';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import { disjointSpans } from '../keyspace/spans';
 import { walkValues } from '../keyspace/walkValues';
 import { isEncryptedAtRest, isReadableAtRest } from '../kubernetes/atRestLabel';
 import type { AtRestProvider } from './auditReport';
@@ -253,11 +254,10 @@ function opens(candidate: Candidate, key: Uint8Array, value: Uint8Array): boolea
 // on the number of objects.
 
 export interface KeyUseReport {
-  /**
-   * `counting`: only some objects were counted. `interrupted`: a watch is reconnecting, and the counts are those of the
-   * revision.
-   */
-  readonly state: 'counting' | 'live' | 'interrupted';
+  /** `unconfirmed`: the counts are those of the revision, and no quorum has confirmed that they are current. */
+  readonly state: 'counting' | 'live' | 'unconfirmed';
+  /** Why the last attempt to count has failed. */
+  readonly error?: unknown;
   /** The revision of the last change that is included. */
   readonly revision: bigint;
   /** How many objects were read, and how many there are. */
@@ -284,26 +284,44 @@ export interface FollowOptions extends TallyOptions {
   readonly onChange: (report: () => KeyUseReport) => void;
 }
 
-export interface KeyUseSource extends KeyspaceReader {
-  watch(options: WatchOptions): AsyncIterable<readonly WatchUpdate[]>;
-}
-
 const maxExamples = 20;
-/** In milliseconds, for a server that keeps omitting the previous values. */
-const timeBetweenCounts = 2000;
-/** How often to begin again because the revision was compacted while the objects were read. */
-const maxCounts = 5;
 
 /**
  * Resolves when the signal fires.
- * @throws EtcdscopeError whatever reading or watching throws; `revision.compacted` if the objects cannot be read as
- * quickly as the cluster is compacted.
+ * @throws EtcdscopeError an error that is fatal to the connection. Any other one is retried.
  */
-export async function followKeyUse(source: KeyUseSource, options: FollowOptions): Promise<void> {
-  for (let isFirst = true; !options.signal.aborted; isFirst = false) {
-    const following = await countedFrom(source, isFirst ? options : { ...options, cleanSince: undefined });
-    await following?.follow(source);
-    await pause(timeBetweenCounts, options.signal);
+export async function followKeyUse(store: KeyspaceReader & Watchable, options: FollowOptions): Promise<void> {
+  const { prefixes, signal, onChange } = options;
+  if (signal.aborted) {
+    return;
+  }
+  let counts: FollowedCounts | undefined;
+  const publish = (freshness: Freshness) => {
+    const current = counts;
+    if (current) {
+      onChange(() => current.report(freshness));
+    }
+  };
+  const follower = new ChangeFollower(publish);
+  const following = follower.follow({
+    store,
+    spans: disjointSpans(prefixes),
+    needsEveryEvent: true,
+    read: counting => {
+      // What was written between two counts is unknown.
+      counts = new FollowedCounts(counts ? { ...options, cleanSince: undefined } : options);
+      return counts.count(store, counting, () => publish({ kind: 'reading' }));
+    },
+    take: events => {
+      const isComplete = counts?.apply(events) === true;
+      publish(follower.freshness);
+      return isComplete;
+    },
+  });
+  const forget = onAbort(signal, () => follower.dispose());
+  await following.finally(forget);
+  if (!signal.aborted && follower.freshness.kind === 'stale') {
+    throw follower.freshness.error;
   }
 }
 
@@ -332,27 +350,8 @@ export function newestKeyUse(uses: readonly KeyUse[]): KeyUse | undefined {
   return uses.toSorted((a, b) => (a.newestRevision < b.newestRevision ? 1 : -1))[0];
 }
 
-async function countedFrom(source: KeyUseSource, options: FollowOptions): Promise<Following | undefined> {
-  for (let attempt = 1; !options.signal.aborted; attempt++) {
-    const following = new Following(options);
-    try {
-      if (await following.count(source)) {
-        return following;
-      }
-    } catch (error) {
-      throwUnless(error, 'cancelled');
-      return undefined;
-    }
-    if (attempt === maxCounts) {
-      throw new EtcdscopeError('revision.compacted');
-    }
-  }
-  return undefined;
-}
-
-class Following {
+class FollowedCounts {
   private readonly tally: KeyUseTally;
-  private readonly interrupted = new Set<number>();
   private revision = 0n;
   private countedAt = 0n;
   private progress = { done: 0, total: 0 };
@@ -362,103 +361,61 @@ class Following {
     this.tally = new KeyUseTally(options);
   }
 
-  /** Counts the objects at one revision. Returns false if it was compacted before all were read. */
-  async count(source: KeyspaceReader): Promise<boolean> {
-    const { prefixes, signal } = this.options;
-    for await (const page of walkValues(source, prefixes, { signal, sharesMemory: true })) {
+  /** Counts the objects at one revision, and returns that revision. */
+  async count(reader: KeyspaceReader, signal: AbortSignal, onPage: () => void): Promise<bigint> {
+    for await (const page of walkValues(reader, this.options.prefixes, { signal, sharesMemory: true })) {
       if (page.moves > 0) {
-        return false;
+        throw new EtcdscopeError('revision.compacted');
       }
       for (const keyValue of page.keyValues) {
         this.tally.add(keyValue);
       }
       this.revision = page.revision;
       this.progress = { done: page.walked, total: page.total };
-      this.changed();
+      onPage();
     }
     this.isCounted = true;
     const isClean = this.tally.report().every(({ isNew, isRotated }) => isNew || !isRotated);
     this.countedAt = isClean ? (this.options.cleanSince ?? this.revision) : this.revision;
-    this.changed();
-    return true;
-  }
-
-  /** Follows all writes. Resolves when the signal fires, or if the objects have to be counted again. */
-  async follow(source: KeyUseSource): Promise<void> {
-    const end = new AbortController();
-    const signal = AbortSignal.any([this.options.signal, end.signal]);
-    const startRevision = this.revision + 1n;
-    const watches = this.options.prefixes.map(async (prefix, index) => {
-      try {
-        for await (const updates of source.watch({ ...prefixRange(prefix), startRevision, previous: true, signal })) {
-          if (!this.apply(updates, index)) {
-            return;
-          }
-          this.changed();
-        }
-      } catch (error) {
-        if (!signal.aborted && !hasCode(error, 'revision.compacted')) {
-          throw error;
-        }
-      } finally {
-        end.abort();
-      }
-    });
-    await Promise.all(watches);
+    return this.revision;
   }
 
   /** Returns false if etcd no longer has the previous value of a write: then the counts are unknown. */
-  private apply(updates: readonly WatchUpdate[], index: number): boolean {
-    for (const update of updates) {
-      switch (update.type) {
-        case 'live':
-        case 'confirmed':
-          break;
-        case 'progress':
-          this.interrupted.delete(index);
-          break;
-        case 'reconnecting':
-          this.interrupted.add(index);
-          break;
-        default:
-          if (!update.previous && !isFirstWrite(update)) {
-            return false;
-          }
-          this.interrupted.delete(index);
-          this.tally.write(update);
-          this.revision = update.modRevision > this.revision ? update.modRevision : this.revision;
+  apply(events: readonly WatchEvent[]): boolean {
+    for (const event of events) {
+      if (!event.previous && !isFirstWrite(event)) {
+        return false;
       }
+      this.tally.write(event);
+      this.revision = laterRevision(this.revision, event.modRevision);
     }
     return true;
   }
 
-  private changed(): void {
-    this.options.onChange(() => this.report());
-  }
-
-  private get state(): KeyUseReport['state'] {
-    if (!this.isCounted) {
-      return 'counting';
-    }
-    return this.interrupted.size > 0 ? 'interrupted' : 'live';
-  }
-
-  private report(): KeyUseReport {
+  report(freshness: Freshness): KeyUseReport {
     const { tally, revision, progress, isCounted } = this;
     const uses = tally.report();
     const isClean = isCounted && uses.every(({ isNew, isRotated }) => isNew || !isRotated);
     const { replacedAt, earlierWrite } = tally;
     return {
-      state: this.state,
+      state: this.decideState(freshness),
+      ...(!isCounted && freshness.kind === 'stale' && { error: freshness.error }),
       revision,
       progress,
       uses,
       left: tally.leftKeys(maxExamples),
       // Which revisions had earlier keys before the objects were counted is unknown.
-      ...(isClean && { cleanSince: replacedAt > this.countedAt ? replacedAt : this.countedAt }),
+      ...(isClean && { cleanSince: laterRevision(replacedAt, this.countedAt) }),
       ...(earlierWrite && { earlierWrite }),
       servers: tally.serverChecks(),
     };
+  }
+
+  private decideState({ kind }: Freshness): KeyUseReport['state'] {
+    if (!this.isCounted || kind === 'reading') {
+      return 'counting';
+    }
+    return kind === 'live' ? 'live' : 'unconfirmed';
   }
 }
 

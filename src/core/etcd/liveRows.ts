@@ -1,26 +1,22 @@
 /**
- * Keeps what a view shows of some keys current, as client-go's informer does: it reads them at a revision, and then
- * watches from there. It keeps the cells that its caller makes of each value, and never the value.
- *
- * Whatever ends the watch has the same remedy: the keys are read again, and only the values with a new revision are
- * fetched. History is never replayed, because that delays the writes of the member. While the watch keeps ending, this
- * becomes polling.
+ * Keeps a row for each of some keys current. It keeps the cells that its caller makes of each value, and never the value.
+ * A repeated read fetches only the values with a new revision. History is never replayed, because that delays the writes
+ * of the member.
  */
 
 import type { Disposable } from '../base/disposable';
 import { Emitter } from '../base/emitter';
-import { EtcdscopeError, isOutage, throwIfAborted } from '../base/errors';
+import { EtcdscopeError, throwIfAborted } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import { type KeyValue, laterRevision, noValue } from '../base/keyValue';
-import { pause } from '../base/timers';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
 import { canReadAny } from '../keyspace/readableKeyspace';
 import { type ListedKeys, readKeys, type ValueBudget } from '../keyspace/readKeys';
 import { isInSpans, type Span } from '../keyspace/spans';
 import { walkSpans } from '../keyspace/walkValues';
-import { followSpans } from './internal/live/followSpans';
-import { isFatalToConnection, type Watchable, type WatchEvent } from './watchKeys';
+import { ChangeFollower, type Freshness } from './changeFollower';
+import type { Watchable, WatchEvent } from './watchKeys';
 
 export interface LiveRow<Cells> {
   /** The key in the notation of `keyText`. */
@@ -43,21 +39,6 @@ export interface RowChange<Cells> {
    */
   readonly wasMissed?: boolean;
 }
-
-/** Why keys are not watched: the server refuses it, they are written too often, or they would need too many watches. */
-export type RowsPollReason = 'refused' | 'flood' | 'tooManyRanges';
-
-/** How current the rows are. `readAt` is when they were last known to be current, in milliseconds since 1970. */
-export type RowsFreshness =
-  /** The first read has not ended, so rows are missing. */
-  | { readonly kind: 'reading' }
-  /** The rows are those of a file or of an earlier revision. */
-  | { readonly kind: 'fixed' }
-  /** A quorum has confirmed within the last eight seconds that no change is missing. */
-  | { readonly kind: 'live' }
-  | { readonly kind: 'polled'; readonly readAt: number; readonly reason: RowsPollReason }
-  /** Without an error, the rows are paused. Without a time, the first read has not ended. */
-  | { readonly kind: 'stale'; readonly readAt: number | undefined; readonly error?: unknown };
 
 export interface LiveRowsOptions<Cells> {
   readonly reader: KeyspaceReader;
@@ -83,34 +64,11 @@ export interface LiveScope {
   readonly listed?: ListedKeys | undefined;
 }
 
-/**
- * Milliseconds between two polls. A poll that takes long waits `pollFactor` times as long, to spare the member and the
- * link.
- */
-const minPollPause = 2000;
-const maxPollPause = 60_000;
-const pollFactor = 5;
-/**
- * Milliseconds before a read that has failed is repeated. They double, and stay short if the cluster did not get the
- * request.
- */
-const minRetryPause = 500;
-const maxOutagePause = 4000;
-/** A watch that has lasted this many milliseconds is started again at once. Otherwise, the time without one doubles. */
-const steadyWatchTime = 30_000;
-/** Milliseconds for which a watch must work before rows that were polled are called live again. */
-const minTrialTime = 1000;
-
-/** After so many watches in a row that have lost their connection, the keys are polled between the attempts. */
-const maxLostWatches = 3;
-
 export class LiveRows<Cells> implements Disposable {
   private readonly known = new Map<string, LiveRow<Cells>>();
   private readonly changes = new Emitter<readonly RowChange<Cells>[]>();
   private pendingChanges: RowChange<Cells>[] = [];
-  private run: AbortController | undefined;
-  private readAt: number | undefined;
-  private state: RowsFreshness = { kind: 'reading' };
+  private readonly follower = new ChangeFollower(() => this.publish());
   private currentRevision = 0n;
   private lastReadRevision = 0n;
   private hasMoreKeys = false;
@@ -126,8 +84,8 @@ export class LiveRows<Cells> implements Disposable {
     return this.known;
   }
 
-  get freshness(): RowsFreshness {
-    return this.state;
+  get freshness(): Freshness {
+    return this.follower.freshness;
   }
 
   /** The rows contain all changes up to this revision. It is 0n while some keys of the scope have never been read. */
@@ -142,7 +100,7 @@ export class LiveRows<Cells> implements Disposable {
 
   /** When a quorum last confirmed the rows, in milliseconds since 1970; undefined until the first read has ended. */
   get confirmedAt(): number | undefined {
-    return this.readAt;
+    return this.follower.confirmedAt;
   }
 
   /** True if there are more keys than `maxRows`. */
@@ -154,107 +112,36 @@ export class LiveRows<Cells> implements Disposable {
    * Reads the keys of a scope, and keeps their rows current. Call it again after a pause, or with a different scope.
    */
   follow(scope: LiveScope): void {
-    this.run?.abort();
-    this.run = new AbortController();
+    const { spans, maxWatches = spans.length } = scope;
+    let { listed } = scope;
     this.currentRevision = 0n;
-    void this.keepCurrent(scope, this.run.signal);
+    void this.follower.follow({
+      store: this.options.store,
+      spans,
+      mayWatch: () => spans.length <= maxWatches,
+      take: (events, signal) => this.takeEvents(events, signal),
+      read: async signal => {
+        // Only the first attempt can use the listing.
+        const recent = listed;
+        listed = undefined;
+        await this.read(spans, recent, signal);
+        this.lastReadRevision = this.currentRevision;
+        return this.currentRevision;
+      },
+    });
   }
 
   /** Ends all requests and watches. The rows stay. */
   pause(): void {
-    const isFollowing = this.run !== undefined;
-    this.run?.abort();
-    this.run = undefined;
-    if (isFollowing && this.state.kind !== 'fixed') {
-      this.publish({ kind: 'stale', readAt: this.readAt });
-    }
+    this.follower.pause();
   }
 
   dispose(): void {
-    this.run?.abort();
+    this.follower.dispose();
     this.changes.dispose();
   }
 
-  /** Never rejects: an error becomes the freshness. */
-  private async keepCurrent(scope: LiveScope, signal: AbortSignal): Promise<void> {
-    const { store } = this.options;
-    const { spans, maxWatches = spans.length } = scope;
-    let { listed } = scope;
-    let retryPause = minRetryPause;
-    const watching: Watching = { failures: 0, dueAt: 0, reason: undefined };
-    if (spans.length > maxWatches) {
-      watching.dueAt = Number.POSITIVE_INFINITY;
-      watching.reason = 'tooManyRanges';
-    }
-    while (!signal.aborted) {
-      try {
-        const startedAt = Date.now();
-        await this.read(spans, listed, signal);
-        this.readAt = startedAt;
-        this.lastReadRevision = this.currentRevision;
-        retryPause = minRetryPause;
-        if (!store) {
-          this.publish({ kind: 'fixed' });
-          return;
-        }
-        if (watching.reason === undefined || Date.now() >= watching.dueAt) {
-          await this.watch(store, spans, watching, signal);
-          await pause(minRetryPause, signal);
-        } else {
-          this.publish({ kind: 'polled', readAt: startedAt, reason: watching.reason });
-          await pause(Math.min(maxPollPause, Math.max(minPollPause, (Date.now() - startedAt) * pollFactor)), signal);
-        }
-      } catch (error) {
-        if (signal.aborted) {
-          return;
-        }
-        this.publish({ kind: 'stale', readAt: this.readAt, error });
-        if (!store || isFatalToConnection(error)) {
-          return;
-        }
-        await pause(retryPause, signal);
-        retryPause = Math.min(retryPause * 2, isOutage(error) ? maxOutagePause : maxPollPause);
-      }
-      listed = undefined;
-    }
-  }
-
-  /** Returns when the watch has ended, with the time of the next one in `watching`. @throws if the cluster is lost. */
-  private async watch(store: Watchable, spans: readonly Span[], watching: Watching, signal: AbortSignal) {
-    const startedAt = Date.now();
-    if (watching.reason === undefined) {
-      this.publish({ kind: 'live' });
-    } else {
-      this.publish({ kind: 'polled', readAt: this.readAt ?? startedAt, reason: watching.reason });
-    }
-    const end = await followSpans({
-      store,
-      spans,
-      startRevision: this.currentRevision + 1n,
-      signal,
-      take: (events, taking) => this.takeEvents(events, taking),
-      confirm: time => {
-        this.readAt = Math.max(time, this.readAt ?? 0);
-        if (this.state.kind !== 'live' && time - startedAt >= minTrialTime) {
-          this.publish({ kind: 'live' });
-        } else if (this.state.kind === 'polled') {
-          this.publish({ ...this.state, readAt: this.readAt });
-        }
-      },
-    });
-    throwIfAborted(signal);
-    watching.failures = Date.now() - startedAt >= steadyWatchTime ? 1 : watching.failures + 1;
-    watching.dueAt = Date.now() + Math.min(maxPollPause, minPollPause * (2 ** (watching.failures - 1) - 1));
-    if (end.kind === 'lost') {
-      // A proxy can pass on reads, and break every stream.
-      watching.reason = watching.failures > maxLostWatches ? 'refused' : undefined;
-      throw end.error;
-    }
-    watching.reason = end.kind;
-    this.publish({ kind: 'polled', readAt: this.readAt ?? startedAt, reason: watching.reason });
-  }
-
-  private async takeEvents(events: readonly WatchEvent[], signal: AbortSignal): Promise<void> {
+  private async takeEvents(events: readonly WatchEvent[], signal: AbortSignal): Promise<boolean> {
     for (const event of events) {
       const { key, value, modRevision, createRevision, version, lease = 0n } = event;
       const id = keyText(key);
@@ -267,9 +154,8 @@ export class LiveRows<Cells> implements Disposable {
       }
       this.currentRevision = laterRevision(this.currentRevision, modRevision);
     }
-    if (events.length > 0) {
-      this.publish(this.state);
-    }
+    this.publish();
+    return true;
   }
 
   private async read(spans: readonly Span[], listed: ListedKeys | undefined, signal: AbortSignal): Promise<void> {
@@ -365,7 +251,7 @@ export class LiveRows<Cells> implements Disposable {
       await this.put(stored, signal);
     }
     if (this.pendingChanges.length > 0) {
-      this.publish(this.state);
+      this.publish();
     }
   }
 
@@ -394,19 +280,9 @@ export class LiveRows<Cells> implements Disposable {
     }
   }
 
-  private publish(freshness: RowsFreshness): void {
+  private publish(): void {
     const changes = this.pendingChanges;
     this.pendingChanges = [];
-    this.state = freshness;
     this.changes.fire(changes);
   }
-}
-
-interface Watching {
-  /** How many watches in a row have ended early. */
-  failures: number;
-  /** When the next one may start, in milliseconds since 1970. */
-  dueAt: number;
-  /** Undefined if the next one is expected to work. */
-  reason: RowsPollReason | undefined;
 }

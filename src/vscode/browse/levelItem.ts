@@ -135,7 +135,9 @@ function deletedItem(node: KeyNode): vscode.TreeItem {
   const item = new vscode.TreeItem(name, vscode.TreeItemCollapsibleState.None);
   item.id = nodeId(node);
   item.iconPath = new vscode.ThemeIcon('trash', new vscode.ThemeColor('disabledForeground'));
-  item.description = l10n.t('deleted');
+  item.description = presentItems([l10n.t('deleted'), node.outdatedSince !== undefined && l10n.t('not current')]).join(
+    ' · ',
+  );
   item.tooltip = tooltipOf(node.key, l10n.t('Click to open its last value, which you can restore'));
   item.contextValue = 'gone';
   item.resourceUri = keyDecorationUri(node);

@@ -112,6 +112,8 @@ export interface KeyNode extends ConnectionTarget, FavoriteTraits {
    * not move.
    */
   deletedAt?: number | undefined;
+  /** Only for a favorite: see {@link PrefixNode.outdatedSince}. */
+  outdatedSince?: number | undefined;
   /** True if its deleted row has moved into the {@link DeletedNode} of its level. */
   isFolded?: boolean;
   /** Details about the object of the key, if they have been read. */

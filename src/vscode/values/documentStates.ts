@@ -54,6 +54,7 @@ interface DocumentState {
   /** The base of a text whose save was in progress when the document was reloaded. */
   overtaken?: BaseRevision;
   externalChange?: ExternalChange | undefined;
+  isStale?: boolean;
 }
 
 /**
@@ -207,6 +208,18 @@ export class DocumentStates extends DisposableOwner {
     const state = this.state(uri);
     if (externalChange !== state.externalChange) {
       state.externalChange = externalChange;
+      this.changes.fire(uri);
+    }
+  }
+
+  /** Returns true while no quorum confirms that the document has missed no change. */
+  isStale(uri: string): boolean {
+    return this.states.get(uri)?.isStale === true;
+  }
+
+  setStale(uri: string, isStale: boolean): void {
+    if (isStale !== this.isStale(uri)) {
+      this.state(uri).isStale = isStale;
       this.changes.fire(uri);
     }
   }

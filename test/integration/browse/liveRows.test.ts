@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText as bytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
+import type { Freshness } from '#core/etcd/changeFollower';
 import type { EtcdStore } from '#core/etcd/etcdStore';
-import { LiveRows, type RowsFreshness } from '#core/etcd/liveRows';
+import { LiveRows } from '#core/etcd/liveRows';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { withEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
@@ -15,8 +16,7 @@ describe('live rows', function () {
   let live: LiveRows<number>;
   afterEach(() => live?.dispose());
 
-  const untilFreshness = (kind: RowsFreshness['kind']) =>
-    eventually(kind, () => assert.equal(live.freshness.kind, kind));
+  const untilFreshness = (kind: Freshness['kind']) => eventually(kind, () => assert.equal(live.freshness.kind, kind));
   const isFlooded = () => live.freshness.kind === 'polled' && live.freshness.reason === 'flood';
 
   /** The cells of a row are the length of its value. */

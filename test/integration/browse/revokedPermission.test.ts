@@ -166,7 +166,7 @@ describe('the views of a user whose permissions change @slow', function () {
     await untilTable(table, ['a', 'db/host', 'web/port'], /^$/);
   });
 
-  it('the watch of the Secrets does not take a Secret that cannot be read for gone', async () => {
+  it('the watch of the Secrets does not take a Secret that cannot be read for gone, and continues when it may', async () => {
     await putObject('secrets/shop/token', 'Secret');
     await grant('/registry/secrets/');
     let reading: SecretsReading | undefined;
@@ -182,6 +182,9 @@ describe('the views of a user whose permissions change @slow', function () {
     await eventually('the Secret', () => assert.deepEqual([reading?.plaintext, reading?.isLive], [1, true]));
     await revoke('/registry/secrets/');
     await eventually('an old reading', () => assert.deepEqual([reading?.plaintext, reading?.isLive], [1, false]));
+    await putObject('secrets/shop/late', 'Secret');
+    await grant('/registry/secrets/');
+    await eventually('the new Secret', () => assert.deepEqual([reading?.plaintext, reading?.isLive], [2, true]));
   });
 
   it('get --watch says that it may no longer read, and not that the objects were deleted', async () => {

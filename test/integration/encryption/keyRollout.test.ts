@@ -10,7 +10,7 @@ import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionCo
 import { namesOfRolloutKey, nextRolloutFile } from '#core/encryption/rolloutStage';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { type RunningEtcd, startEtcd, startFailingProxy } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
 
 const secrets = 300;
@@ -55,6 +55,10 @@ class Follower {
       return report;
     });
     return await Promise.race([reached, this.running.then(() => assert.fail('it has ended'))]);
+  }
+
+  get state(): KeyUseReport['state'] | undefined {
+    return this.latest?.().state;
   }
 
   async stop(): Promise<void> {
@@ -154,6 +158,33 @@ describe('the rollout of a new encryption key', function () {
       [['old', false]],
     );
     await follower.stop();
+  });
+
+  it('is not live while its watch is silent, and then misses no Secret that existed only in the meantime @slow', async () => {
+    const proxy = await startFailingProxy(etcd.members[0]?.port);
+    const proxied = await openEtcd({ endpoints: [proxy.endpoint] });
+    const follower = new Follower(proxied, old, 'old');
+    try {
+      await follower.until(() => true);
+      proxy.decide = method => (method === 'Watch/Watch' ? 'overloaded' : undefined);
+      proxy.muteWatches();
+      const check = bytesFromText('/registry/secrets/default/check-10.0.0.1');
+      await write(check, old);
+      await store.delete(check);
+      await write(keyOf(secrets), old);
+      await eventually('the doubt', () => assert.equal(follower.state, 'unconfirmed'));
+      proxy.decide = () => undefined;
+      const report = await follower.until(() => true);
+      assert.deepEqual(countsOf(report), { 'aescbc old': secrets + 1 });
+      assert.deepEqual(
+        report.servers.map(({ server }) => server),
+        ['10.0.0.1'],
+      );
+    } finally {
+      await follower.stop();
+      proxied.close();
+      proxy.close();
+    }
   });
 
   it('counts again after history was lost while the connection was down', async () => {

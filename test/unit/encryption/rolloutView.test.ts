@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
-import type { RolloutFacts, RolloutFile } from '#capabilities/encryption/keyRollout/rolloutSteps';
-import { canCreateNextFile, isComplete, rolloutView } from '#capabilities/encryption/keyRollout/rolloutView';
+import { type RolloutFacts, type RolloutFile, rolloutSteps } from '#capabilities/encryption/keyRollout/rolloutSteps';
+import {
+  canCreateNextFile,
+  isComplete,
+  listOpenSteps,
+  rolloutView,
+} from '#capabilities/encryption/keyRollout/rolloutView';
 import type { KeyUse, KeyUseReport } from '#core/encryption/keyUse';
 import { markdownOfReport } from '#report/writers/reportMarkdown';
 
@@ -47,10 +52,7 @@ const factsOf = (use: Partial<KeyUseReport>, others: Partial<RolloutFacts> = {})
 const words = { name: 'production' };
 const read = { file: { ...file, stage: 'read' as const } };
 const view = (facts: RolloutFacts) => rolloutView(facts, words);
-const toDo = (facts: RolloutFacts) =>
-  view(facts)
-    .sections.find(({ title }) => title === 'What to Do')
-    ?.findings?.map(({ title }) => title);
+const toDo = (facts: RolloutFacts) => listOpenSteps(facts).map(({ id }) => id);
 
 describe('the page of a key rollout', () => {
   it('begins with the worst that is true', () => {
@@ -62,7 +64,10 @@ describe('the page of a key rollout', () => {
       verdict(factsOf({ uses: [fresh, { ...old, isReadable: false }] })),
       'bad: With this file, API servers cannot read 5 of 15 objects.',
     );
-    assert.equal(verdict(factsOf({ state: 'interrupted' })), "warning: The connection to 'production' is interrupted.");
+    assert.equal(
+      verdict(factsOf({ state: 'unconfirmed' })),
+      "warning: The figures may be outdated: 'production' has not confirmed them.",
+    );
     assert.equal(verdict(factsOf({ uses: [fresh, old] })), 'warning: With the new key: 10 of 15 objects.');
     assert.equal(verdict(factsOf({})), 'information: With the new key: 10 of 10 objects.');
     assert.equal(rolloutView(factsOf({}), { ...words, problem: 'Gone.' }).verdict.sentence, 'Gone.');
@@ -70,21 +75,17 @@ describe('the page of a key rollout', () => {
 
   it('offers what can be done now, and no more', () => {
     const current = { ...old, isFirst: true };
-    assert.deepEqual(toDo(factsOf({ uses: [current] }, read)), ['Load the new key on every API server']);
-    assert.deepEqual(toDo(factsOf({ uses: [old] })), [
-      'Encrypt with the new key on every API server',
-      'Encrypt the existing objects again',
-    ]);
-    assert.deepEqual(toDo(factsOf({ uses: [old] }, { servers: ['a', 'b'] })), [
-      'Encrypt with the new key on every API server',
-    ]);
-    assert.deepEqual(toDo(factsOf({ uses: [fresh, old] })), ['Encrypt the existing objects again']);
+    assert.deepEqual(toDo(factsOf({ uses: [current] }, read)), ['read']);
+    assert.deepEqual(toDo(factsOf({ uses: [old] })), ['write', 'rewrite']);
+    assert.deepEqual(toDo(factsOf({ uses: [old] }, { servers: ['a', 'b'] })), ['write']);
+    assert.deepEqual(toDo(factsOf({ uses: [fresh, old] })), ['rewrite']);
+    assert.deepEqual(toDo(factsOf({ uses: [fresh, old], state: 'unconfirmed' })), []);
     const server = { server: '10.0.0.2', isNew: false, revision: 95n };
     const outdated = factsOf({ uses: [fresh, old], servers: [server] }, { servers: ['10.0.0.1', '10.0.0.2'] });
-    assert.deepEqual(toDo(outdated), ['Encrypt with the new key on every API server']);
+    assert.deepEqual(toDo(outdated), ['write']);
     assert.match(view(outdated).verdict.sentence, /^The API server 10\.0\.0\.2 does not encrypt/);
-    assert.deepEqual(toDo(factsOf({}, { oldestRevision: 89n })), ['Remove the older revisions']);
-    assert.deepEqual(toDo(factsOf({}, { oldestRevision: 90n })), ['Remove the earlier keys']);
+    assert.deepEqual(toDo(factsOf({}, { oldestRevision: 89n })), ['compact']);
+    assert.deepEqual(toDo(factsOf({}, { oldestRevision: 90n })), ['remove']);
   });
 
   it('shows no step as done before a single API server has used the new key', () => {
@@ -94,14 +95,15 @@ describe('the page of a key rollout', () => {
         stages.map(({ state }) => state),
         ['current', 'planned', 'planned', 'planned'],
       );
-      assert.equal(verdict.detail, 'Step 1 of 4: Encrypt with the new key on every API server.');
+      assert.match(verdict.detail, /^Step 1 of 4: /);
+      assert.equal(rolloutSteps(factsOf({ uses: [old] }, { servers }))[0]?.id, 'write');
     }
   });
 
   it('never tells to load a file that API servers have left behind, or do not use', () => {
     const verdict = (uses: readonly KeyUse[]) => {
       const facts = factsOf({ uses }, read);
-      assert.equal(toDo(facts), undefined);
+      assert.deepEqual(toDo(facts), []);
       assert.equal(view(facts).verdict.level, 'bad');
       return view(facts).verdict.sentence;
     };
@@ -110,10 +112,9 @@ describe('the page of a key rollout', () => {
   });
 
   it('takes the last write of a single API server as proof', () => {
-    const title = 'Encrypt with the new key on every API server';
     const earlierWrite = { key: new Uint8Array([65]), revision: 80n, resource: 'secrets', provider: 'aescbc' };
-    assert.ok(!toDo(factsOf({ earlierWrite }))?.includes(title));
-    assert.ok(toDo(factsOf({ earlierWrite: { ...earlierWrite, revision: 95n } }))?.includes(title));
+    assert.ok(!toDo(factsOf({ earlierWrite })).includes('write'));
+    assert.ok(toDo(factsOf({ earlierWrite: { ...earlierWrite, revision: 95n } })).includes('write'));
   });
 
   it('creates no file that leaves objects or revisions unreadable', () => {
@@ -121,17 +122,16 @@ describe('the page of a key rollout', () => {
     assert.equal(canCreateNextFile(factsOf({}, ready)), true);
     assert.equal(canCreateNextFile(factsOf({})), false);
     assert.equal(canCreateNextFile(factsOf({ uses: [fresh, old] }, ready)), false);
-    assert.equal(canCreateNextFile(factsOf({ state: 'interrupted' }, ready)), false);
+    assert.equal(canCreateNextFile(factsOf({ state: 'unconfirmed' }, ready)), false);
     assert.equal(canCreateNextFile(factsOf({ state: 'counting' }, ready)), false);
   });
 
   it('checks each of several API servers', () => {
     const servers = ['10.0.0.1', 'fd00::2'];
-    const title = 'Encrypt with the new key on every API server';
     const ready = { servers, oldestRevision: 90n };
-    assert.deepEqual(toDo(factsOf({}, ready)), [title]);
+    assert.deepEqual(toDo(factsOf({}, ready)), ['write']);
     assert.equal(canCreateNextFile(factsOf({}, ready)), false);
-    assert.deepEqual(toDo(factsOf({}, { ...ready, checked: ['10.0.0.1', 'fd00--2'] })), ['Remove the earlier keys']);
+    assert.deepEqual(toDo(factsOf({}, { ...ready, checked: ['10.0.0.1', 'fd00--2'] })), ['remove']);
     const [first, second] =
       view(factsOf({}, { servers })).sections.flatMap(({ findings = [] }) => findings)[0]?.commands ?? [];
     assert.match(
@@ -146,7 +146,7 @@ describe('the page of a key rollout', () => {
 
   it('tells how to go on when all are checked and nothing is written again yet', () => {
     const facts = factsOf({ uses: [old] }, { servers: ['a', 'b'], checked: ['a', 'b'] });
-    assert.deepEqual(toDo(facts), ['Encrypt the existing objects again']);
+    assert.deepEqual(toDo(facts), ['rewrite']);
   });
 
   it('is never green, because etcd does not show whether the last file was loaded', () => {
@@ -155,7 +155,7 @@ describe('the page of a key rollout', () => {
     const all = factsOf({}, { ...only, oldestRevision: 90n });
     assert.equal(isComplete(all), true);
     assert.equal(view(all).verdict.level, 'information');
-    assert.deepEqual(toDo(all), ['Load the last file on every API server']);
+    assert.deepEqual(toDo(all), ['remove']);
   });
 
   it('describes all steps in their order without a cluster', () => {

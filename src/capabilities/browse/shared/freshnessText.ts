@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { RowsFreshness, RowsPollReason } from '#core/etcd/liveRows';
+import type { Freshness, PollReason } from '#core/etcd/changeFollower';
 import { errorSummary } from '#report/errors/errorSentences';
 import { durationText } from '#report/messageText';
 
 /** Returns how old the rows of a view are, and why; undefined while they are current or still being read. */
-export function freshnessText(freshness: RowsFreshness, now = Date.now()): string | undefined {
+export function freshnessText(freshness: Freshness, now = Date.now()): string | undefined {
   if (freshness.kind !== 'polled' && freshness.kind !== 'stale') {
     return undefined;
   }
@@ -17,7 +17,7 @@ export function freshnessText(freshness: RowsFreshness, now = Date.now()): strin
   return freshness.error === undefined ? age : `${l10n.t('Not current: {0}.', errorSummary(freshness.error))} ${age}`;
 }
 
-function pollReasonText(reason: RowsPollReason): string {
+function pollReasonText(reason: PollReason): string {
   switch (reason) {
     case 'flood':
       return l10n.t('These keys change too often to watch, so they are polled.');

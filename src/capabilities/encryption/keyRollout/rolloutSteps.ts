@@ -49,6 +49,7 @@ export interface RolloutFacts {
 }
 
 export interface RolloutStep extends Pick<ReportStep, 'state'> {
+  readonly id: 'read' | 'write' | 'rewrite' | 'compact' | 'remove';
   readonly title: string;
   readonly detail: string;
   /** How to carry it out. */
@@ -100,25 +101,35 @@ export function rolloutSteps(facts: RolloutFacts): readonly RolloutStep[] {
   const isCompacted =
     isRewritten && isWritten && use.cleanSince !== undefined && (oldestRevision ?? 0n) >= use.cleanSince;
   return presentItems([
-    !skipsReadStage(facts) && stepOf(readFinding(facts), isRead, true),
-    stepOf(writeFinding(facts), isWritten, isRead),
+    !skipsReadStage(facts) && stepOf('read', readFinding(facts), isRead, true),
+    stepOf('write', writeFinding(facts), isWritten, isRead),
     {
       // An API server that does not have the key could read nothing any more. A single one has it, or writes with the
       // earlier one.
-      ...stepOf(rewriteFinding(facts), isRewritten && isWritten, isWritten || (isRead && !areServersChecked(facts))),
+      ...stepOf(
+        'rewrite',
+        rewriteFinding(facts),
+        isRewritten && isWritten,
+        isWritten || (isRead && !areServersChecked(facts)),
+      ),
       detail: use ? l10n.t('{fresh} of {total} objects', numberTexts({ fresh, total })) : '',
     },
-    stepOf(compactFinding(file), isCompacted, isRewritten && isWritten),
+    stepOf('compact', compactFinding(file), isCompacted, isRewritten && isWritten),
     {
       // Whether the last file was loaded, etcd does not show.
-      ...stepOf(removeFinding(facts), false, file.stage === 'only' || (isCompacted && isWritten)),
+      ...stepOf('remove', removeFinding(facts), false, file.stage === 'only' || (isCompacted && isWritten)),
       title: l10n.t('Remove the earlier keys'),
     },
   ]);
 }
 
-function stepOf(finding: ReportFinding<RolloutButton>, isDone: boolean, hasBegun: boolean): RolloutStep {
-  return { title: finding.title, detail: '', finding, state: decideStepState(isDone, hasBegun) };
+function stepOf(
+  id: RolloutStep['id'],
+  finding: ReportFinding<RolloutButton>,
+  isDone: boolean,
+  hasBegun: boolean,
+): RolloutStep {
+  return { id, title: finding.title, detail: '', finding, state: decideStepState(isDone, hasBegun) };
 }
 
 function decideStepState(isDone: boolean, hasBegun: boolean): RolloutStep['state'] {

@@ -42,7 +42,7 @@ export function rolloutView(facts: RolloutFacts, words: RolloutWords): ReportVie
     ...(facts.use && { stages: stagesOf(steps) }),
     verdict: decideVerdict(facts, steps, words),
     sections: [
-      ...nextSections(facts, steps),
+      ...nextSections(listOpenSteps(facts)),
       ...objectSections(facts),
       ...serverSections(facts),
       {
@@ -62,19 +62,15 @@ export function rolloutView(facts: RolloutFacts, words: RolloutWords): ReportVie
 export function canCreateNextFile(facts: RolloutFacts): boolean {
   const { file, use } = facts;
   const isLive = use?.state === 'live' && use.uses.every(({ isReadable }) => isReadable);
-  // The last step begins when nothing needs the earlier keys.
-  return (
-    isLive && (file.stage === 'read' || (file.stage === 'write' && rolloutSteps(facts).at(-1)?.state === 'running'))
-  );
+  // That step begins when nothing needs the earlier keys.
+  const mayRemove = rolloutSteps(facts).some(({ id, state }) => id === 'remove' && state === 'running');
+  return isLive && (file.stage === 'read' || (file.stage === 'write' && mayRemove));
 }
 
 /** Returns true if there is nothing left to do but to load the last file, which etcd does not show. */
 export function isComplete(facts: RolloutFacts): boolean {
   return (
-    facts.file.stage === 'only' &&
-    rolloutSteps(facts)
-      .slice(0, -1)
-      .every(({ state }) => state === 'done')
+    facts.file.stage === 'only' && rolloutSteps(facts).every(({ id, state }) => id === 'remove' || state === 'done')
   );
 }
 
@@ -120,10 +116,10 @@ function decideVerdict(
       detail: '',
     };
   }
-  if (use.state === 'interrupted') {
+  if (use.state === 'unconfirmed') {
     return {
       level: 'warning',
-      sentence: l10n.t("The connection to '{name}' is interrupted.", { name: shortened(name) }),
+      sentence: l10n.t("The figures may be outdated: '{name}' has not confirmed them.", { name: shortened(name) }),
       detail: l10n.t('The figures are those of revision {revision}.', { revision: numberText(use.revision) }),
     };
   }
@@ -195,15 +191,19 @@ function dangerOf(
       };
 }
 
-/** Returns how to carry out the steps that can be carried out now. Without a cluster, all of them. */
-function nextSections(facts: RolloutFacts, steps: readonly RolloutStep[]): readonly ReportSection<RolloutButton>[] {
+/** Returns the steps that can be carried out now. Without a cluster, all of them. */
+export function listOpenSteps(facts: RolloutFacts): readonly RolloutStep[] {
   const { file, use } = facts;
-  if (use && (use.state === 'interrupted' || dangerOf(facts, use))) {
+  if (use && (use.state === 'unconfirmed' || dangerOf(facts, use))) {
     return [];
   }
-  const isOpen = ({ state }: RolloutStep) => !use || state === 'running';
   // The last file has to be loaded, which etcd does not show.
-  const open = steps.filter((step, index) => isOpen(step) || (file.stage === 'only' && index === steps.length - 1));
+  return rolloutSteps(facts).filter(
+    ({ id, state }) => !use || state === 'running' || (file.stage === 'only' && id === 'remove'),
+  );
+}
+
+function nextSections(open: readonly RolloutStep[]): readonly ReportSection<RolloutButton>[] {
   return open.length === 0 ? [] : [{ title: l10n.t('What to Do'), findings: open.map(({ finding }) => finding) }];
 }
 

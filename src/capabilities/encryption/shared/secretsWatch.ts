@@ -2,7 +2,7 @@
 
 import { bytesFromText, compareBytes, latin1FromBytes, startsWithBytes } from '#core/base/bytes';
 import type { Disposable } from '#core/base/disposable';
-import { hasCode, throwIfUnexpected } from '#core/base/errors';
+import { throwIfUnexpected } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import { type KeyValue, laterRevision } from '#core/base/keyValue';
 import { parseAtRest } from '#core/encryption/parseAtRest';
@@ -42,7 +42,6 @@ export class SecretsWatch implements Disposable {
   /** Up to this revision, the history was searched for the writes that the watch has missed. */
   private searchedRevision = 0n;
   private search: AbortController | undefined;
-  private isDenied = false;
   /** True until all keys of the current registries were read once. */
   private isScopeNew = true;
   private registries: readonly string[] = [];
@@ -76,11 +75,9 @@ export class SecretsWatch implements Disposable {
   /** @param registries The prefixes of the API servers, such as `/registry`. */
   follow(registries: readonly string[]): void {
     const spans = registries.map(registry => prefixRange(bytesFromText(`${registry}/secrets/`)));
-    if (!this.isDenied) {
-      this.isScopeNew ||= registries.join() !== this.registries.join();
-      this.registries = registries;
-      this.live.follow({ spans: spans.sort((a, b) => compareBytes(a.key, b.key)), maxWatches });
-    }
+    this.isScopeNew ||= registries.join() !== this.registries.join();
+    this.registries = registries;
+    this.live.follow({ spans: spans.sort((a, b) => compareBytes(a.key, b.key)), maxWatches });
   }
 
   /** Ends all requests. When it follows again, it reads only the values that have changed. */
@@ -107,11 +104,6 @@ export class SecretsWatch implements Disposable {
 
   private report(): void {
     const { freshness, confirmedAt, revision, rows, isPartial } = this.live;
-    if (freshness.kind === 'stale' && hasCode(freshness.error, 'auth.permissionDenied')) {
-      // etcd logs every denied request.
-      this.isDenied = true;
-      this.live.pause();
-    }
     this.isScopeNew &&= revision === 0n;
     // Before that, a count would be too low.
     if (confirmedAt === undefined || this.isScopeNew) {

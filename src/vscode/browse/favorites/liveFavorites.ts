@@ -8,9 +8,11 @@ import type { ObjectDetails } from '#capabilities/keys/shared/objectDetails';
 import type { Disposable } from '#core/base/disposable';
 import { hasCode, isOutage } from '#core/base/errors';
 import { nextKey, prefixRange } from '#core/base/keyRange';
-import { pause } from '#core/base/timers';
+import { laterRevision } from '#core/base/keyValue';
+import { ChangeFollower, type Freshness } from '#core/etcd/changeFollower';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import { LiveRows } from '#core/etcd/liveRows';
+import { isFatalToConnection } from '#core/etcd/watchKeys';
 import type { ConnectionTree } from '../connectionTree';
 import { pollInterval } from '../live/levelPoller';
 import { readKeyDetails } from '../live/liveLevel';
@@ -30,6 +32,10 @@ export interface LiveFavoritesOptions {
 
 /** Each watch is a stream, and the levels of the tree need theirs too. Further favorites are polled. */
 const maxWatches = 12;
+/** A count costs the member more than a poll of a few keys. */
+const countingPace = { minPause: pollInterval, factor: 10, maxRetryPause: pollInterval };
+/** To find a newer key, etcd reads all values of a prefix. In a larger prefix, only a watch finds writes. */
+const maxSearchedKeys = 10_000;
 
 export class LiveFavorites {
   private readonly followers = new Map<LevelNode, Disposable>();
@@ -64,11 +70,7 @@ export class LiveFavorites {
     });
     live.onDidChange(() => {
       const [found] = live.rows.values();
-      const { freshness } = live;
-      if (freshness.kind === 'stale' && hasCode(freshness.error, 'auth.permissionDenied')) {
-        row.details = undefined;
-        this.showDenial(row);
-      } else if (live.revision > 0n) {
+      if (this.showFreshness(row, live.freshness) && live.revision > 0n) {
         row.details = found?.cells;
         row.deletedAt = found ? undefined : (row.deletedAt ?? Date.now());
         this.compare(row, { revision: live.revision, count: live.rows.size }, found?.modRevision ?? 0n);
@@ -78,47 +80,66 @@ export class LiveFavorites {
     return live;
   }
 
+  /** Counts the keys of a prefix, and watches them only until the first write, because a watch receives every value. */
   private followPrefix(row: PrefixNode, isWatched: boolean): Disposable {
-    const ending = new AbortController();
-    const writes = new PrefixWrites(this.options.store, row.prefix, isWatched, ending.signal);
-    void this.pollPrefix(row, writes, ending.signal);
-    return { dispose: () => ending.abort() };
-  }
-
-  /** Counts the keys of a prefix, as the tree does for each directory. Never rejects. */
-  private async pollPrefix(row: PrefixNode, writes: PrefixWrites, signal: AbortSignal): Promise<void> {
-    const { store, favorites, changed, logProblem } = this.options;
-    let readAt = Date.now();
-    while (!signal.aborted) {
-      const startedAt = Date.now();
-      try {
-        const current = await store.range({ ...prefixRange(row.prefix), countOnly: true }, { signal });
-        const seen = favorites.find(row)?.seen ?? current;
-        const lastWrite = current.count === seen.count ? await writes.findAfter(seen.revision, current) : 0n;
-        row.count = current.count;
-        row.outdatedSince = undefined;
-        readAt = startedAt;
-        this.compare(row, current, lastWrite);
-      } catch (error) {
-        if (hasCode(error, 'auth.permissionDenied')) {
-          this.showDenial(row);
-        } else {
-          if (row.outdatedSince === undefined && !hasCode(error, 'cancelled') && !isOutage(error)) {
-            logProblem(error);
-          }
-          row.outdatedSince = readAt;
-          changed(row);
-        }
+    const { store, favorites, changed } = this.options;
+    const range = prefixRange(row.prefix);
+    let lastWrite = 0n;
+    /** All writes up to this revision have been searched. */
+    let searchedUpTo = 0n;
+    const follower = new ChangeFollower(freshness => {
+      if (this.showFreshness(row, freshness)) {
+        changed(row);
       }
-      const time = Math.min(maxPause, Math.max(pollInterval, (Date.now() - startedAt) * pauseFactor));
-      await pause(time, signal).catch(() => undefined);
-    }
+    });
+    void follower.follow({
+      store,
+      spans: [range],
+      pace: countingPace,
+      mayWatch: () => isWatched && !row.favorite?.hasChanged,
+      take: events => {
+        lastWrite = events.at(-1)?.modRevision ?? lastWrite;
+        return false;
+      },
+      read: async signal => {
+        const current = await store.range({ ...range, countOnly: true }, { signal });
+        const seen = favorites.find(row)?.seen ?? current;
+        const since = laterRevision(seen.revision, searchedUpTo);
+        const seemsUnchanged = current.count === seen.count && lastWrite <= seen.revision;
+        if (seemsUnchanged && current.revision > since && current.count <= maxSearchedKeys) {
+          const request = { ...range, minModRevision: since + 1n, keysOnly: true, limit: 1 };
+          lastWrite = (await store.range(request, { signal })).keyValues[0]?.modRevision ?? lastWrite;
+          searchedUpTo = lastWrite > seen.revision ? searchedUpTo : current.revision;
+        }
+        row.count = current.count;
+        this.compare(row, current, lastWrite);
+        return current.revision;
+      },
+    });
+    return follower;
   }
 
-  private showDenial(row: LevelNode): void {
-    row.deletedAt = undefined;
-    row.favorite = { isRead: false, isDenied: true, hasChanged: false };
+  /** Marks a row that is not current, with the reason. Returns true if it is current. */
+  private showFreshness(row: LevelNode, freshness: Freshness): boolean {
+    if (freshness.kind !== 'stale') {
+      row.outdatedSince = undefined;
+      return true;
+    }
+    const { error, readAt = row.outdatedSince ?? Date.now() } = freshness;
+    if (hasCode(error, 'auth.permissionDenied')) {
+      row.deletedAt = undefined;
+      row.favorite = { isRead: false, isDenied: true, hasChanged: false };
+      if (row.kind === 'key') {
+        row.details = undefined;
+      }
+    } else {
+      if (row.outdatedSince === undefined && !isOutage(error) && !isFatalToConnection(error)) {
+        this.options.logProblem(error);
+      }
+      row.outdatedSince = readAt;
+    }
     this.options.changed(row);
+    return false;
   }
 
   /** @param lastWrite The revision of a write to the favorite that is known; 0n if none is. */
@@ -132,70 +153,5 @@ export class LiveFavorites {
     const hasOtherKeys = seen !== undefined && current.count !== seen.count && current.revision >= seen.revision;
     row.favorite = { isRead: true, hasChanged: hasOtherKeys || lastWrite > (seen ?? current).revision };
     changed(row);
-  }
-}
-
-/** A count that takes long waits so many times as long, to spare the member, but at most so many milliseconds. */
-const pauseFactor = 10;
-const maxPause = 30_000;
-/** To find a newer key, etcd reads all values of a prefix. In a larger prefix, only a watch finds writes. */
-const maxSearchedKeys = 10_000;
-
-/**
- * Finds out whether a key with a prefix was written after a revision. It searches once, and then watches only until the
- * first write, because a watch receives every value.
- */
-class PrefixWrites {
-  private lastWrite = 0n;
-  /** All writes up to this revision have been searched. */
-  private searchedUpTo = 0n;
-  private isWatching = false;
-
-  constructor(
-    private readonly store: EtcdReader,
-    private readonly prefix: Uint8Array,
-    private readonly mayWatch: boolean,
-    private readonly signal: AbortSignal,
-  ) {}
-
-  /** Returns the revision of a write after `revision` if there is one, and otherwise a lower one. */
-  async findAfter(revision: bigint, current: SeenState): Promise<bigint> {
-    if (this.lastWrite > revision || this.isWatching) {
-      return this.lastWrite;
-    }
-    const searchesFrom = revision > this.searchedUpTo ? revision : this.searchedUpTo;
-    if (current.revision > searchesFrom && current.count <= maxSearchedKeys) {
-      const request = { ...prefixRange(this.prefix), minModRevision: searchesFrom + 1n, keysOnly: true, limit: 1 };
-      const { keyValues } = await this.store.range(request, { signal: this.signal });
-      this.lastWrite = keyValues[0]?.modRevision ?? this.lastWrite;
-    }
-    if (this.lastWrite <= revision) {
-      this.searchedUpTo = current.revision;
-      void this.watchFrom(current.revision + 1n);
-    }
-    return this.lastWrite;
-  }
-
-  private async watchFrom(startRevision: bigint): Promise<void> {
-    if (!this.mayWatch) {
-      return;
-    }
-    this.isWatching = true;
-    try {
-      for await (const updates of this.store.watch({
-        ...prefixRange(this.prefix),
-        startRevision,
-        signal: this.signal,
-      })) {
-        const write = updates.findLast(update => 'modRevision' in update);
-        if (write) {
-          this.lastWrite = write.modRevision;
-          break;
-        }
-      }
-    } catch {
-      // The next poll searches for what the watch has missed, and reports an error that lasts.
-    }
-    this.isWatching = false;
   }
 }

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { detailTexts } from '#capabilities/keys/shared/objectDetailTexts';
+import { presentItems } from '#core/base/collections';
 import type { KeyspaceModel } from '../keyspaceModel';
 import type { KeyNode, LevelNode, LoadedLevel } from '../treeNode';
 
@@ -12,12 +13,16 @@ const minFoldedRows = 3;
 const markTime = 3000;
 
 /** Returns what the row of a key shows beside its name at this moment. */
-export function keyDescription({ details, favorite }: KeyNode): string | undefined {
+export function keyDescription({ details, favorite, outdatedSince }: KeyNode): string | undefined {
   if (favorite?.isDenied) {
     return l10n.t('permission denied');
   }
   const texts = details && detailTexts(details, Date.now());
-  return (favorite?.hasChanged ? [l10n.t('changed'), ...(texts ?? [])] : texts)?.join(' · ');
+  const marks = presentItems([
+    favorite?.hasChanged && l10n.t('changed'),
+    outdatedSince !== undefined && l10n.t('not current'),
+  ]);
+  return (marks.length > 0 ? [...marks, ...(texts ?? [])] : texts)?.join(' · ');
 }
 
 /** Folds and removes the rows of deleted keys that are old enough. Returns true if the level must be drawn again. */

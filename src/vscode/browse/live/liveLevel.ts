@@ -7,7 +7,8 @@ import { detailsOfPlainKey, type ObjectDetails, openDetails } from '#capabilitie
 import { compareBytes, emptyBytes } from '#core/base/bytes';
 import { nextKey } from '#core/base/keyRange';
 import type { KeyValue } from '#core/base/keyValue';
-import { LiveRows, type RowsFreshness } from '#core/etcd/liveRows';
+import type { Freshness } from '#core/etcd/changeFollower';
+import { LiveRows } from '#core/etcd/liveRows';
 import type { Watchable } from '#core/etcd/watchKeys';
 import { keyText } from '#core/keyspace/keyText';
 import { childOfKey, chooseLevel, type LevelChild } from '#core/keyspace/levelChild';
@@ -83,7 +84,7 @@ export class LiveLevel {
     this.live.onDidChange(() => options.changed());
   }
 
-  get freshness(): RowsFreshness {
+  get freshness(): Freshness {
     return this.live.freshness;
   }
 

@@ -8,8 +8,8 @@ import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues'
 import type { SecretsReading } from '#capabilities/encryption/shared/secretsReading';
 import type { Disposable } from '#core/base/disposable';
 import { isEtcdscopeError, isOutage } from '#core/base/errors';
+import type { Freshness } from '#core/etcd/changeFollower';
 import type { EtcdReader } from '#core/etcd/etcdReader';
-import type { RowsFreshness } from '#core/etcd/liveRows';
 import { hasPage } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';
 import { updateFavoriteRows } from '../favorites/favoriteRows';
@@ -276,7 +276,7 @@ export class LiveTree implements Disposable {
     this.logProblemOnce(live.freshness);
   }
 
-  private logProblemOnce(freshness: RowsFreshness): void {
+  private logProblemOnce(freshness: Freshness): void {
     if (freshness.kind !== 'stale' || freshness.error === undefined || isOutage(freshness.error)) {
       return;
     }

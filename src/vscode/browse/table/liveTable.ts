@@ -3,7 +3,8 @@ import type { ColumnPath } from '#capabilities/browse/shared/valueColumns';
 import type { SearchGap } from '#capabilities/browse/shared/valueRows';
 import { currentStore } from '#capabilities/source';
 import { DisposableOwner } from '#core/base/disposable';
-import { LiveRows, type RowChange, type RowsFreshness } from '#core/etcd/liveRows';
+import type { Freshness } from '#core/etcd/changeFollower';
+import { LiveRows, type RowChange } from '#core/etcd/liveRows';
 import { type Cell, cellText, formatKubectlDuration } from '#core/kubernetes/tableCells';
 import { noneCell } from '#core/kubernetes/tableLayout';
 import type { Step, TableColumnView, TableRowsView, TableRowView, TableSort } from '#protocol/tableMessages';
@@ -88,7 +89,7 @@ export class LiveTable extends DisposableOwner {
     }
   }
 
-  get freshness(): RowsFreshness {
+  get freshness(): Freshness {
     return this.live.freshness;
   }
 

@@ -61,9 +61,9 @@ export class RolloutRun {
     private readonly cleanSince?: bigint,
   ) {}
 
-  /** Why it has ended. */
+  /** Why it has ended, or why it cannot count the objects. */
   get error(): unknown {
-    return this.ended;
+    return this.ended ?? this.report?.().error;
   }
 
   /** Undefined until the first objects were counted. */

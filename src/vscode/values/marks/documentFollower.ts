@@ -76,9 +76,13 @@ export function followKeys(services: Services, fileSystem: KeyFileSystem, bases:
   disposables.addAll(
     connections.onDidChangeState(reopen),
     connections.onDidChangeCondition(reopen),
-    watchVisibleKeys(services, target => {
+    watchVisibleKeys(services, (target, isStale) => {
       const id = uriFromKey(target).toString();
-      checkDocuments(uri => uri.with({ query: '' }).toString() === id);
+      const isMeant = (uri: vscode.Uri) => uri.with({ query: '' }).toString() === id;
+      for (const { uri } of openDocuments().filter(document => isMeant(document.uri))) {
+        bases.setStale(uri.toString(), isStale && targetFromUri(uri).revision === undefined);
+      }
+      checkDocuments(isMeant);
     }),
     vscode.workspace.onDidChangeTextDocument(({ document }) => {
       // VS Code does not reload a document with unsaved changes, nor one whose changes are undone.

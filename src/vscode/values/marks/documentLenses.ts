@@ -52,9 +52,11 @@ export function showLenses(connections: Connections, bases: DocumentStates): Dis
     registerLenses([connections.onDidChangeCondition, connections.onDidChangeState, bases.onDidChange], document => {
       const externalChange = unshownExternalChange(bases, document);
       const outage = outageOf(connections.find(document.uri.authority));
+      const isStale = !outage && externalChange?.kind !== 'denied' && bases.isStale(document.uri.toString());
       return presentItems([
         externalChange && new vscode.CodeLens(firstLine, commandForExternalChange(document.uri, externalChange)),
         outage && new vscode.CodeLens(firstLine, commandForOutage(document.uri.authority, outage)),
+        isStale && new vscode.CodeLens(firstLine, commandForStaleText(document.uri.authority)),
         ...lensesOfFile(connections, document.uri),
         ...lensesOfRevision(connections, document.uri),
         ...lensesOfData(bases, document),
@@ -129,6 +131,11 @@ function commandForOutage(connectionId: string, { facts }: EtcdscopeError): vsco
     command: commands.showDashboard,
     arguments: [{ connectionId }],
   };
+}
+
+function commandForStaleText(connectionId: string): vscode.Command {
+  const title = l10n.t('$(warning)\u00a0No confirmation from etcd, value may be outdated · Show Members');
+  return { title, command: commands.showDashboard, arguments: [{ connectionId }] };
 }
 
 /**

@@ -12,11 +12,11 @@ const maxWatched = 16;
 /**
  * Watches the keys that editors show, with a single watch for all documents of a key. VS Code also calls `watch` of the
  * file system, but for a folder of the workspace it requests everything in it: all writes of a cluster.
- * @param didChange Called after a change, and whenever there may have been one.
+ * @param didChange See `KeyFollower`.
  */
 export function watchVisibleKeys(
-  services: Pick<Services, 'connections' | 'log'>,
-  didChange: (target: KeyTarget) => void,
+  services: Pick<Services, 'connections'>,
+  didChange: (target: KeyTarget, isStale: boolean) => void,
 ): Disposable {
   const followers = new Map<string, KeyFollower>();
   const follow = (editors: readonly vscode.TextEditor[]) => {
@@ -25,7 +25,7 @@ export function watchVisibleKeys(
       .flatMap(({ connectionId, key, revision }) => (revision === undefined ? { connectionId, key } : []));
     const visible = new Map(targets.slice(0, maxWatched).map(target => [uriFromKey(target).toString(), target]));
     for (const [id, target] of visible) {
-      followers.set(id, followers.get(id) ?? new KeyFollower(services, () => didChange(target)));
+      followers.set(id, followers.get(id) ?? new KeyFollower(services, isStale => didChange(target, isStale)));
     }
     for (const [id, follower] of followers) {
       follower.follow(visible.get(id));

@@ -2,21 +2,32 @@
 
 import { sumOf } from '../../../base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../base/errors';
-import type { Span } from '../../../keyspace/spans';
+import type { KeyRange } from '../../../base/keyRange';
 import { isFatalToConnection, type Watchable, type WatchEvent } from '../../watchKeys';
 
-export interface FollowedSpans {
+export interface WatchedKeys {
+  /** Each takes one watch. */
+  readonly spans: readonly KeyRange[];
+  /** Gets the events of one span in their order. Returns false if the keys must be read again. */
+  take(events: readonly WatchEvent[], signal: AbortSignal): boolean | Promise<boolean>;
+  /**
+   * True if a new read costs too much, and cannot replace the events in between. They then include the previous values,
+   * and the watch continues through floods and interruptions for as long as etcd has its history.
+   */
+  readonly needsEveryEvent?: boolean;
+}
+
+interface FollowedSpans extends WatchedKeys {
   readonly store: Watchable;
-  readonly spans: readonly Span[];
   readonly startRevision: bigint;
   readonly signal: AbortSignal;
-  /** Gets the events of one span in their order. */
-  take(events: readonly WatchEvent[], signal: AbortSignal): Promise<void>;
+  /** With `needsEveryEvent`, this gets the errors that would otherwise end the watch. */
+  interrupt(error: EtcdscopeError): void;
   /** Gets the time, in milliseconds since 1970, up to which a quorum has confirmed all spans. */
   confirm(time: number): void;
 }
 
-/** `refused` also stands for a compaction, and for the caller's signal. */
+/** `refused` also stands for a compaction, for a view that must be read again, and for the caller's signal. */
 export type WatchEnd = { readonly kind: 'flood' | 'refused' } | { readonly kind: 'lost'; readonly error: unknown };
 
 /** Milliseconds between two confirmations. */
@@ -45,15 +56,18 @@ export async function followSpans(followed: FollowedSpans): Promise<WatchEnd> {
   try {
     return await new Promise<WatchEnd>(end => {
       const overdue = new EtcdscopeError('call.timeout', { milliseconds: maxUnconfirmed });
+      const interrupt = (error: EtcdscopeError) =>
+        followed.needsEveryEvent ? followed.interrupt(error) : end(load.explain(error));
       const expectConfirmation = (since: number) => {
         clearTimeout(deadline);
-        deadline = setTimeout(() => end(load.explain(overdue)), since + maxUnconfirmed - Date.now());
+        deadline = setTimeout(() => interrupt(overdue), since + maxUnconfirmed - Date.now());
       };
       const confirm = (index: number, time: number) => {
         const before = Math.min(...confirmedAt);
         confirmedAt[index] = time;
         const oldest = Math.min(...confirmedAt);
-        if (oldest > before) {
+        // The first confirmation after a long replay is already overdue.
+        if (oldest > before && Date.now() - oldest < maxUnconfirmed) {
           load.confirm();
           expectConfirmation(oldest);
           followed.confirm(oldest);
@@ -63,7 +77,15 @@ export async function followSpans(followed: FollowedSpans): Promise<WatchEnd> {
         expectConfirmation(Date.now());
       }
       for (const [index, span] of followed.spans.entries()) {
-        const own = { ...followed, signal, confirm: (time: number) => confirm(index, time) };
+        const own = {
+          ...followed,
+          signal,
+          confirm: (time: number) => confirm(index, time),
+          interrupt: (error: EtcdscopeError) => {
+            confirmedAt[index] = 0;
+            interrupt(error);
+          },
+        };
         followSpan(own, span, load).then(end, error => end(explainEnd(error)));
       }
       signal.addEventListener('abort', () => end({ kind: 'refused' }), { once: true });
@@ -75,12 +97,12 @@ export async function followSpans(followed: FollowedSpans): Promise<WatchEnd> {
 }
 
 async function followSpan(
-  { store, startRevision, signal, take, confirm }: FollowedSpans,
-  span: Span,
+  { store, startRevision, signal, take, confirm, interrupt, needsEveryEvent = false }: FollowedSpans,
+  span: KeyRange,
   load: WatchLoad,
 ): Promise<WatchEnd> {
   const options = { startRevision, silentMilliseconds: confirmationInterval, isBrief: true, isVerified: true, signal };
-  for await (const updates of store.watch({ ...span, ...options })) {
+  for await (const updates of store.watch({ ...span, ...options, previous: needsEveryEvent })) {
     if (signal.aborted) {
       break;
     }
@@ -89,7 +111,7 @@ async function followSpan(
     for (const update of updates) {
       // The watch signs in again, and then finds out whether its token was the reason.
       if (update.type === 'reconnecting' && !hasCode(update.error, 'auth.tokenExpired')) {
-        return load.explain(update.error);
+        interrupt(update.error);
       }
       if (update.type === 'confirmed') {
         confirmedAt = update.time;
@@ -97,10 +119,12 @@ async function followSpan(
         events.push(update);
       }
     }
-    if (load.isTooMuch(events)) {
+    if (!needsEveryEvent && load.isTooMuch(events)) {
       return { kind: 'flood' };
     }
-    await take(events, signal);
+    if (events.length > 0 && !(await take(events, signal))) {
+      break;
+    }
     if (confirmedAt !== undefined && !signal.aborted) {
       confirm(confirmedAt);
     }
