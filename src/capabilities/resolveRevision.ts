@@ -5,6 +5,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
+import { parseTypedDuration } from '#core/base/typedDuration';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { currentRevision } from '#core/keyspace/readKey';
 import type { RunContext } from './capability';
@@ -22,8 +23,11 @@ export function parseRevision(text: string): bigint | undefined {
   return isRevision ? BigInt(text.replace(/\D/g, '')) : undefined;
 }
 
-const durationPattern = /^(\d{1,6}) ?(s|m|h|d)(?:ec|in|econds?|inutes?|ours?|ays?)?(?: ago)?$/i;
-const units = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
+const dayMilliseconds = 86_400_000;
+
+function parseAge(text: string): number | undefined {
+  return parseTypedDuration(text.trim().replace(/ ago$/i, ''));
+}
 
 /**
  * Returns the past time that a text names, in milliseconds since 1970: a duration such as "20 minutes ago" or "2h", a
@@ -37,16 +41,16 @@ export function parseTime(given: string, now = Date.now()): number | undefined {
     const isDate = new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10));
     return isDate && Date.parse(text) <= now ? Date.parse(text) : undefined;
   }
-  const [, count, unit] = durationPattern.exec(text) ?? [];
-  if (count !== undefined && unit !== undefined) {
-    return now - Number(count) * units[unit.toLowerCase() as keyof typeof units];
+  const age = parseAge(text);
+  if (age !== undefined) {
+    return now - Math.round(age);
   }
   const [, hours, minutes, seconds = '0'] = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text) ?? [];
   if (hours === undefined) {
     return undefined;
   }
   const time = new Date(now).setHours(Number(hours), Number(minutes), Number(seconds), 0);
-  return time > now ? time - units.d : time;
+  return time > now ? time - dayMilliseconds : time;
 }
 
 /**
@@ -58,7 +62,7 @@ export async function countFromFileEnd(
   text: string | undefined,
   { signal, warn }: RunContext,
 ): Promise<string | undefined> {
-  if (store || text === undefined || !durationPattern.test(text.trim())) {
+  if (store || text === undefined || parseAge(text) === undefined) {
     return text;
   }
   const end = await timeOfRevision(reader, await currentRevision(reader, { signal }), { signal });

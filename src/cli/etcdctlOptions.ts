@@ -1,7 +1,7 @@
 /** Applies the table of etcdctl's settings to the options and variables of a command. */
 
 import { type Command, Option } from 'commander';
-import { parseDuration } from '#core/kubernetes/parseDuration';
+import { parseTypedDuration } from '#core/base/typedDuration';
 import { describeUnused } from '#sources/etcdctl/givenCluster';
 import {
   collectSettings,
@@ -149,9 +149,9 @@ export function readTimeouts(options: EtcdctlOptions): {
   };
 }
 
-/** Accepts a duration of Go, or a number of seconds. */
+/** Accepts a duration, or a number of seconds. */
 function readSeconds({ value, origin }: GivenSetting, minSeconds: number): number {
-  const seconds = Number(parseDuration(/^[\d.]+$/.test(value) ? `${value}s` : value)) / 1e9;
+  const seconds = (parseTypedDuration(value, 's') ?? Number.NaN) / 1000;
   if (!(seconds >= minSeconds && seconds <= maxSeconds)) {
     throw new SettingError(`${origin} must be a duration of up to a day, such as 30s.`);
   }

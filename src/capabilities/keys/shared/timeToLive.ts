@@ -3,9 +3,9 @@ import { EtcdscopeError, hasCode } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import { formatLeaseId } from '#core/base/keyValue';
 import { maxLeaseSeconds } from '#core/base/leaseId';
+import { parseTypedDuration } from '#core/base/typedDuration';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import type { Lease } from '#core/etcd/leases';
-import { parseDuration } from '#core/kubernetes/parseDuration';
 import { writeIgnoringStatus } from '#core/writes/concurrentChanges';
 import { expectedState } from '#core/writes/writeAttempts';
 import { quoted } from '#report/keyInput';
@@ -18,8 +18,7 @@ import { singleWrite } from './undoableWrite';
 
 /** Returns whole seconds; undefined for a text that is not a time. A number alone means seconds. */
 export function parseTimeToLive(text: string): number | undefined {
-  const nanoseconds = parseDuration(/^\d+$/.test(text.trim()) ? `${text.trim()}s` : text.trim());
-  const seconds = nanoseconds === undefined ? 0 : Math.ceil(Number(nanoseconds) / 1e9);
+  const seconds = Math.ceil((parseTypedDuration(text, 's') ?? 0) / 1000);
   return seconds >= 1 && seconds <= maxLeaseSeconds ? seconds : undefined;
 }
 

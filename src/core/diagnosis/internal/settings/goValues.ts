@@ -1,5 +1,7 @@
 /** Reads values as Go's packages strconv, time and net/url do. Each returns undefined for what Go refuses. */
 
+import { parseDuration } from '../../../kubernetes/parseDuration';
+
 export function parseGoBool(text: string): boolean | undefined {
   if (/^(?:1|t|T|true|True|TRUE)$/.test(text)) {
     return true;
@@ -26,7 +28,7 @@ export function fitsInteger(value: bigint, type: keyof typeof integerRanges): bo
 }
 
 export function isGoDuration(text: string): boolean {
-  return /^[+-]?(?:0|(?:(?:\d{1,20}(?:\.\d{0,20})?|\.\d{1,20})(?:ns|[uµμm]s|[smh])){1,10})$/.test(text);
+  return parseDuration(text) !== undefined;
 }
 
 export interface MemberUrl {

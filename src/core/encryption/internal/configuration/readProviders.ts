@@ -3,7 +3,7 @@
  * apis/apiserver/validation/validation_encryption.go).
  */
 
-import { sumOf } from '../../../base/collections';
+import { parseDuration } from '../../../kubernetes/parseDuration';
 import { EncryptionKey, type EncryptionProvider, type KmsProvider, kmsDefaults } from '../../encryptionConfiguration';
 import { type LocalProviderKind, localProviders, providerKinds } from '../../localProviders';
 import type { ConfigurationNode } from './configurationNode';
@@ -164,38 +164,18 @@ function isUnixUrl(text: string): boolean {
   return path !== undefined && isHost && !hasControlCharacter && !hasBadEscape;
 }
 
-/** A duration of Go is a whole number of nanoseconds, with 64 bits. */
-const minMilliseconds = 1e-6;
-const maxMilliseconds = 2 ** 63 / 1e6;
-
-const unitMilliseconds: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  µs: 1e-3,
-  μs: 1e-3,
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-};
-
 /** Parses a Go duration, such as `3s` or `1m30s`, which must be positive. */
 function readTimeout(reader: ConfigurationReader, node: ConfigurationNode | undefined): number | undefined {
   const text = reader.text(node);
   if (text === undefined || node === undefined) {
     return kmsDefaults.timeoutMilliseconds;
   }
-  // Sticky, because a search that restarts at every digit takes minutes for a long sequence of digits.
-  const part = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/gy;
-  const unsigned = text.replace(/^\+/, '');
-  const parts = [...unsigned.matchAll(part)];
-  const isWhole = parts.length > 0 && parts.map(([all]) => all).join('') === unsigned;
-  const milliseconds = sumOf(parts, ([, number, unit = '']) => Number(number) * (unitMilliseconds[unit] ?? 0));
-  if (!isWhole || milliseconds < minMilliseconds || milliseconds > maxMilliseconds) {
+  const nanoseconds = parseDuration(text);
+  if (nanoseconds === undefined || nanoseconds <= 0n) {
     reader.problems.add('badTimeout', node, { expected: '3s' });
     return undefined;
   }
-  return milliseconds;
+  return Number(nanoseconds) / 1e6;
 }
 
 function readCacheSize(
