@@ -1,6 +1,7 @@
 /** What can be said about an ending that no rule knows. */
 
 import * as l10n from '@vscode/l10n';
+import { minorNumberOf } from '#core/base/version';
 import type { CodeArea } from '#core/diagnosis/codeAreas';
 import { currentRun } from '#core/diagnosis/diagnosedCluster';
 import { findMemberVersion } from '#core/diagnosis/findingDetails';
@@ -43,7 +44,7 @@ export const endingTexts = {
     remedy: l10n.t(
       'Go back to etcd {0}. Then upgrade all members to etcd {1} before you upgrade further.',
       shortened(subject),
-      `3.${Number(subject.split('.')[1]) + 1}`,
+      `3.${minorNumberOf(subject) + 1}`,
     ),
     danger: keepData(),
   }),

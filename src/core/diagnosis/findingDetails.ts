@@ -1,6 +1,7 @@
 /** Details of a finding that both its rule and its explanation need. */
 
 import { groupBy } from '../base/collections';
+import { minorNumberOf } from '../base/version';
 import { refusedFlags } from '../operations/etcdFlags';
 import type { DiagnosedCluster } from './diagnosedCluster';
 import type { Evidence } from './evidence';
@@ -55,7 +56,7 @@ export function refusedFlagsOf({ files, runs }: KnownMember, named?: string) {
   const version = files.find(({ settings }) => settings?.version)?.settings?.version ?? runs.at(-1)?.version;
   // The flag that etcd names shows its release.
   const minor = Math.max(
-    Number(version?.split('.')[1] ?? 0),
+    minorNumberOf(version),
     [5, 6, 7].find(each => removedIn(each).some(({ name }) => name === named)) ?? 0,
   );
   return [5, 6, 7]

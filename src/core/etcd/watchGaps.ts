@@ -2,6 +2,7 @@
 
 import { hasCode, throwIfUnexpected } from '../base/errors';
 import { type CallOptions, laterRevision } from '../base/keyValue';
+import { isAtLeast } from '../base/version';
 import type { EtcdReader } from './etcdReader';
 import type { WatchOptions, WatchUpdate } from './watchKeys';
 
@@ -42,8 +43,7 @@ export async function keepsCompactedDeletions(
   { signal }: CallOptions,
 ): Promise<boolean> {
   const status = await store.status({ signal }).catch(error => void throwIfUnexpected(error, 'cancelled'));
-  const [major = 0, minor = 0, patch = 0] = (status?.version ?? '').split(/[.-]/).map(Number);
-  return major > 3 || (major === 3 && (minor > 5 || (minor === 5 && patch >= 18)));
+  return isAtLeast(status?.version, 3, 5, 18);
 }
 
 /**

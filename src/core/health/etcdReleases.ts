@@ -1,5 +1,7 @@
 /** Parses and compares the releases of etcd. */
 
+import { parseVersion } from '../base/version';
+
 /** The newest release of each maintained minor release on the date `advisoriesCheckedOn`, newest first. */
 export const newestEtcdReleases: readonly [EtcdRelease, ...EtcdRelease[]] = [
   [3, 7, 5],
@@ -9,10 +11,10 @@ export const newestEtcdReleases: readonly [EtcdRelease, ...EtcdRelease[]] = [
 
 export type EtcdRelease = readonly [major: number, minor: number, patch: number];
 
-/** Returns undefined if the string is not a version. Ignores everything after a hyphen or a plus sign. */
+/** Returns undefined unless the string is a version with all three numbers. */
 export function parseEtcdRelease(text: string): EtcdRelease | undefined {
-  const match = /^v?(\d{1,4})\.(\d{1,4})\.(\d{1,4})(?:[-+].*)?$/.exec(text);
-  return match ? [Number(match[1]), Number(match[2]), Number(match[3])] : undefined;
+  const version = parseVersion(text);
+  return version?.patch === undefined ? undefined : [version.major, version.minor, version.patch];
 }
 
 /** Distributions add suffixes of their own, such as `-k3s1`, to regular releases. */

@@ -1,6 +1,7 @@
 /** The releases of Kubernetes, and the API versions that each has removed. */
 
 import { EtcdscopeError } from '../base/errors';
+import { parseVersion } from '../base/version';
 import type { StoredType } from './internal/versions/storedType';
 import { newestRelease, removedVersions } from './removedVersions.generated';
 
@@ -57,11 +58,11 @@ export function listKubernetesTargets(current: string | undefined): readonly str
  * @throws EtcdscopeError `configuration.invalid` for everything else.
  */
 export function minorRelease(text: string): number {
-  const minor = /^v?1\.(\d{1,3})(?![\d])/.exec(text)?.[1];
-  if (minor === undefined) {
+  const version = parseVersion(text);
+  if (version?.major !== 1) {
     throw new EtcdscopeError('configuration.invalid', { reason: 'kubernetesRelease', release: text });
   }
-  return Number(minor);
+  return version.minor;
 }
 
 /** What a release does with an API version that it no longer has. */

@@ -1,6 +1,7 @@
 /** Checks whether a cluster can run the next release of etcd. */
 
 import { presentItems } from '../base/collections';
+import { minorReleaseOf, parseVersion } from '../base/version';
 import type { ClusterMember } from '../etcd/memberStatus';
 import { judgeClusterCondition } from '../health/clusterCondition';
 import type { EtcdRelease } from '../health/etcdReleases';
@@ -125,8 +126,7 @@ export function upgradeTargets(facts: ClusterFacts): readonly string[] {
 
 /** Returns the minor release of the downgrade that is under way, if there is one. */
 function downgradeTarget(facts: ClusterFacts): string | undefined {
-  const downgrade = runningDowngrade(facts);
-  return downgrade && /^\d+\.\d+/.exec(downgrade.targetVersion)?.[0];
+  return minorReleaseOf(runningDowngrade(facts)?.targetVersion);
 }
 
 function runningDowngrade({ members }: ClusterFacts) {
@@ -134,7 +134,7 @@ function runningDowngrade({ members }: ClusterFacts) {
 }
 
 function parseMinor(release: string): EtcdRelease {
-  const [major = 0, minor = 0] = release.split('.').map(Number);
+  const { major = 0, minor = 0 } = parseVersion(release) ?? {};
   return [major, minor, 0];
 }
 

@@ -1,5 +1,6 @@
 /** What a snapshot file contains. */
 
+import { minorReleaseOf } from '../base/version';
 import type { DamageReport } from './damageReport';
 import type { DigestCheck } from './internal/checkDigest';
 
@@ -56,7 +57,7 @@ export function findDatabaseRelease({
   storageVersion,
   clusterVersion,
 }: Pick<SnapshotFacts, 'storageVersion' | 'clusterVersion'>): string | undefined {
-  return /^\d{1,3}\.\d{1,3}/.exec(storageVersion ?? clusterVersion ?? '')?.[0];
+  return minorReleaseOf(storageVersion ?? clusterVersion);
 }
 
 /** Compares two results of {@link findDatabaseRelease}. */

@@ -4,6 +4,7 @@ import { etcdUpgradeCapability } from '#capabilities/maintenance/index';
 import { newestEtcdText } from '#capabilities/newestReleaseTexts';
 import { withFilePurpose } from '#core/base/regularFile';
 import { readTextFile } from '#core/base/textFile';
+import { minorNumberOf } from '#core/base/version';
 import { collectMembers } from '#core/health/collectMembers';
 import { newestEtcdReleases } from '#core/health/etcdReleases';
 import type { ClusterFacts } from '#core/health/healthFacts';
@@ -68,7 +69,7 @@ async function chooseTarget(title: string, facts: ClusterFacts): Promise<string 
   }
   const items = targets.map(label => ({
     label,
-    description: Number(label.split('.')[1]) > Number(from.split('.')[1]) ? l10n.t('upgrade') : l10n.t('downgrade'),
+    description: minorNumberOf(label) > minorNumberOf(from) ? l10n.t('upgrade') : l10n.t('downgrade'),
   }));
   const placeHolder = l10n.t(
     'The members run etcd {0}: choose the release to change to. etcdscope knows releases up to {1}',

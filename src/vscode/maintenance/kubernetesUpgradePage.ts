@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { kubernetesUpgradeCapability, nodeRelease } from '#capabilities/maintenance/index';
 import { newestKubernetesText } from '#capabilities/newestReleaseTexts';
+import { minorNumberOf } from '#core/base/version';
 import { findRegistries } from '#core/health/findRegistries';
 import { isUnknownKubernetesRelease, listKubernetesTargets } from '#core/inspection/kubernetesReleases';
 import { shortened } from '#report/messageText';
@@ -29,7 +30,7 @@ export function kubernetesUpgradePage(services: Services) {
 
 /** Asks for the target release. The first one is that after the release of the nodes. */
 async function chooseRelease(title: string, current: string | undefined): Promise<string | undefined> {
-  const next = current === undefined ? undefined : `1.${Number(current.split('.')[1]) + 1}`;
+  const next = current === undefined ? undefined : `1.${minorNumberOf(current) + 1}`;
   const items = listKubernetesTargets(current).map(label => ({
     label,
     ...(label === next && { description: l10n.t('follows the release of the nodes') }),

@@ -1,5 +1,6 @@
 import { bytesFromText } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
+import { minorReleaseOf, parseVersion } from '#core/base/version';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { readRangesInBatches } from '#core/keyspace/limitedReader';
 import { decodeValue } from '#core/kubernetes/decodeValue';
@@ -18,5 +19,6 @@ export async function nodeRelease(reader: KeyspaceReader, registries: readonly s
     return undefined;
   }
   const { object } = decodeValue(node.key, node.value);
-  return /^v(1\.\d{1,3})\./.exec(textAt(object, 'status', 'nodeInfo', 'kubeletVersion') ?? '')?.[1];
+  const version = textAt(object, 'status', 'nodeInfo', 'kubeletVersion');
+  return parseVersion(version)?.major === 1 ? minorReleaseOf(version) : undefined;
 }

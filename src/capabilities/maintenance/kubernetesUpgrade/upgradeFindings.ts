@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { batchesOf, presentItems } from '#core/base/collections';
 import { savingToNewFile, usesPowerShell } from '#core/base/localShell';
 import { shellWord } from '#core/base/shellQuoting';
+import { minorNumberOf } from '#core/base/version';
 import { isUnknownKubernetesRelease, newestKubernetesRelease } from '#core/inspection/kubernetesReleases';
 import type { CustomResourceVersions } from '#core/inspection/storedVersions';
 import { objectCommands } from '#core/kubernetes/kubectlCommands';
@@ -19,7 +20,7 @@ type Finding = Omit<ReportFinding, 'action'>;
 export function unreadableFinding(group: VersionGroup, { stored, current }: UpgradeCheck): Finding {
   const [{ unreadableIn = '', replacement }] = group;
   const { release } = stored;
-  const isAlreadyUnreadable = current !== undefined && minorOf(current) >= minorOf(unreadableIn);
+  const isAlreadyUnreadable = current !== undefined && minorNumberOf(current) >= minorNumberOf(unreadableIn);
   const whenUnreadable =
     replacement === undefined
       ? l10n.t('`kubectl` can no longer read them. Save their values if you need them, and delete the keys here.')
@@ -180,11 +181,6 @@ function storedAs({ resource, count, apiVersion: version }: Removed): string {
   );
 }
 
-/** Returns 36 for `1.36`, and 0 for an unknown release. */
-function minorOf(release: string): number {
-  return Number(release.split('.')[1] ?? 0);
-}
-
 /** The first release with StorageVersionMigration in its stable form (Kubernetes' changelog of 1.37). */
 const firstWithMigration = 37;
 
@@ -193,7 +189,7 @@ const firstWithMigration = 37;
  */
 function migrationCommands(resource: string, current: string | undefined): readonly string[] {
   const rewrite = rewriteCommands(resource);
-  if (rewrite.length === 0 || minorOf(current ?? '') < firstWithMigration) {
+  if (rewrite.length === 0 || minorNumberOf(current) < firstWithMigration) {
     return rewrite;
   }
   const [plural = '', ...group] = resource.split('.');

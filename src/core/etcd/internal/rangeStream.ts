@@ -1,5 +1,6 @@
 import { throwIfUnexpected } from '../../base/errors';
 import type { CallOptions, KeyValue, RangeRequest } from '../../base/keyValue';
+import { isAtLeast } from '../../base/version';
 import type { Cluster } from './cluster';
 import { statusMethod } from './clusterMessages';
 import { decodeRangeStreamResponse, encodeRange } from './keyValueMessages';
@@ -48,6 +49,5 @@ export async function* streamRange(
 
 /** The request is new in 3.7. Without values, it has a data race before 3.7.3 (etcd-io/etcd PR #22601). */
 function canStream(version: string, keysOnly: boolean): boolean {
-  const [major = 0, minor = 0, patch = 0] = version.split(/[.-]/).map(Number);
-  return major > 3 || (major === 3 && (minor > 7 || (minor === 7 && (!keysOnly || patch >= 3))));
+  return isAtLeast(version, 3, 7, keysOnly ? 3 : 0);
 }

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { crc32cOf } from '../../../base/checksums';
 import { hasCode, throwUnless } from '../../../base/errors';
 import { type OpenFile, openRegularFile, readRegularFile } from '../../../base/regularFile';
+import { minorNumberOf } from '../../../base/version';
 import { readWireFields, WireReader } from '../../../kubernetes/wireReader';
 import { listLogSegments } from '../../../snapshot/logFiles';
 import { logJobs } from '../../../snapshot/logJobs';
@@ -74,7 +75,7 @@ function problemOf(
     return 'logDamaged';
   }
   // etcd 3.7 no longer reads snap files.
-  const needsSnap = Number(release?.split('.')[1] ?? 0) < 7;
+  const needsSnap = minorNumberOf(release) < 7;
   const start =
     log.savedIndexes.findLast(index => !needsSnap || snaps.some(each => each.isIntact && each.index === index)) ?? 0;
   const applied = Number(facts?.consistentIndex ?? 0n);

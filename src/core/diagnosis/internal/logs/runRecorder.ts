@@ -1,5 +1,6 @@
 /** Records what the lines of one process say. Memory does not grow with the length of a log. */
 
+import { minorReleaseOf } from '../../../base/version';
 import { copyRequestLimit } from '../../../keyspace/copyKeyspace';
 import { type Evidence, minute, second } from '../../evidence';
 import { type Cost, type MemberRun, mergedSpans, type Signal, type SignalKind } from '../../memberRun';
@@ -201,9 +202,7 @@ export class RunRecorder {
         );
         break;
       case 'storedVersion':
-        this.signal(kind, at, {
-          detail: /^\d+\.\d+/.exec(groups.version ?? fieldOf(fields, ',"cluster-version":'))?.[0],
-        });
+        this.signal(kind, at, { detail: minorReleaseOf(groups.version ?? fieldOf(fields, ',"cluster-version":')) });
         break;
       case 'upgraded':
         this.signal(kind, at, {

@@ -1,6 +1,7 @@
 /** What is wrong without a known cause, and what is only worth knowing. */
 
 import { presentItems } from '../../../base/collections';
+import { minorNumberOf } from '../../../base/version';
 import { defaultThresholds } from '../../../health/thresholds';
 import { currentRun, type DiagnosedCluster, isRecent, isUnresponsive, memberWithId } from '../../diagnosedCluster';
 import { type Evidence, evidenceWithoutLine, hour, isAfter, latestOf, second } from '../../evidence';
@@ -204,9 +205,8 @@ export const remarks: Rule<RemarkId> = (cluster, causes) => {
       .filter(each => each !== run)
       .flatMap(each => listUnresolvedFaults(each)[0]?.first ?? findLastSignal(each, 'killed') ?? [])
       .at(-1);
-    const minorsOf = (detail: string) => detail.split(' ').map(version => Number(version.split('.')[1]));
     const skip = signalsOf(run, 'upgraded').find(({ detail }) => {
-      const [from = 0, to = 0] = minorsOf(detail);
+      const [from = 0, to = 0] = detail.split(' ').map(minorNumberOf);
       // A new cluster begins at 3.0.
       return from > 0 && to - from > 1;
     });

@@ -1,5 +1,6 @@
 /** What follows from the release of a member, together with its ending or its data. */
 
+import { minorNumberOf, minorReleaseOf } from '../../../base/version';
 import { type Advisory, advisories, isAffectedByAdvisory } from '../../../health/advisories';
 import { parseEtcdRelease } from '../../../health/etcdReleases';
 import { isOlderRelease } from '../../../snapshot/snapshotDescription';
@@ -33,7 +34,7 @@ function findDataRelease({
 export const olderThanData: Rule = ({ members, runStates }, earlier) =>
   members.flatMap(member => {
     const run = member.runs.at(-1);
-    const minor = /^\d+\.\d+/.exec(findMemberVersion(member) ?? '')?.[0];
+    const minor = minorReleaseOf(findMemberVersion(member));
     const data = findDataRelease(member);
     const hasFailed = run ? runStates.get(member) === 'down' && !findLastSignal(run, 'ready') : !member.answer;
     const saysSo = signalsOf(run, 'fault').some(({ reason }) => reason !== 'unknown-error');
@@ -57,7 +58,7 @@ export const skippedRelease: Rule = ({ members }, earlier) =>
     const run = currentRun(member);
     const [, minor = 0] = parseEtcdRelease(findMemberVersion(member) ?? '') ?? [];
     const data = findDataRelease(member);
-    const dataMinor = Number(data?.release.split('.')[1] ?? 0);
+    const dataMinor = minorNumberOf(data?.release);
     // A new cluster begins at 3.0.
     const isSkipped = dataMinor > 0 && minor - dataMinor > 1;
     const faults = listUnresolvedFaults(run);

@@ -1,6 +1,7 @@
 /** A watch stream to one member: queues received messages, and detects whether the member is still alive. */
 
 import { EtcdscopeError } from '../../../base/errors';
+import { isAtLeast, minorReleaseOf } from '../../../base/version';
 import type { WatchOptions } from '../../watchKeys';
 import type { Cluster, ClusterStream } from '../cluster';
 import { encodeWatchCreate, encodeWatchProgress, watchPath } from './watchMessages';
@@ -242,7 +243,5 @@ export class WatchStream {
  * (kubernetes/kubernetes, apiserver/pkg/storage/feature/feature_support_checker.go).
  */
 export function hasReliableProgress(version: string): boolean {
-  const [major = 0, minor = 0, patch = 0] = version.split(/[.-]/).map(Number);
-  const firstPatch = major === 3 ? [Infinity, Infinity, Infinity, Infinity, 31, 13][minor] : undefined;
-  return firstPatch === undefined ? major >= 3 : patch >= firstPatch;
+  return minorReleaseOf(version) === '3.4' ? isAtLeast(version, 3, 4, 31) : isAtLeast(version, 3, 5, 13);
 }
