@@ -302,6 +302,7 @@ function tests() {
         'p-limit',
         'string-width',
         '@secretlint/secretlint-rule-preset-recommend',
+        '@exodus/bytes/encoding-lite.js',
         '@hpcc-js/wasm-zstd',
         '@noble/ciphers/salsa.js',
       ].map(name => ({

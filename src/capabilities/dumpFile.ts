@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { EtcdscopeError, isEtcdscopeError } from '#core/base/errors';
 import { fullPath, readFileStart, readRegularFile, withFilePurpose } from '#core/base/regularFile';
-import { findUtf16, toUtf8 } from '#core/base/textFile';
+import { decodeTextFile, isUtf16 } from '#core/base/textFile';
 import { type DumpOptions, dumpFormats, type KeyDump, maxDumpBytes } from '#core/inspection/keyDump';
 import { fileFormatOf } from '#core/snapshot/fileFormat';
 import { field, inTerminal } from './capability';
@@ -32,9 +32,8 @@ export async function readDumpFile(path: string, options: DumpOptions = {}): Pro
   }
   const { checkDumpStart, dumpStartBytes } = await loadParser();
   const { start, size } = await readFileStart(path, dumpStartBytes);
-  const utf16 = findUtf16(start);
   try {
-    checkDumpStart(new TextDecoder(utf16).decode(start), utf16 ? size / 2 : size, options.format);
+    checkDumpStart(decodeTextFile(start, { isLossy: true }), isUtf16(start) ? size / 2 : size, options.format);
   } catch (error) {
     throw describeFile(error, start, path);
   }
@@ -47,15 +46,14 @@ export async function readDumpFile(path: string, options: DumpOptions = {}): Pro
  */
 export async function readDump(bytes: Buffer, path: string | undefined, options: DumpOptions): Promise<DumpFile> {
   const { parseDump } = await loadParser();
-  const text = toUtf8(bytes);
-  const dump = await parseDump(text, options).catch((error: unknown) => {
+  const dump = await parseDump(bytes, options).catch((error: unknown) => {
     throw describeFile(error, bytes, path);
   });
   const warnings = presentItems([
     dump.isIncomplete && l10n.t('This file is incomplete: it says that it lacks keys.'),
     // Windows PowerShell decodes the output of a program with the code page of the console.
-    findUtf16(bytes) &&
-      text.some(byte => byte > 0x7f) &&
+    isUtf16(bytes) &&
+      /\P{ASCII}/u.test(decodeTextFile(bytes) ?? '') &&
       l10n.t(
         'This file is in UTF-16. If Windows PowerShell wrote it with >, characters that are not ASCII can be wrong. Check them first.',
       ),

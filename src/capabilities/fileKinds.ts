@@ -1,7 +1,7 @@
 /** Recognizes what a file has, so that an output does not replace something else. */
 
 import { openRegularFile } from '#core/base/regularFile';
-import { findUtf16 } from '#core/base/textFile';
+import { decodeTextFile } from '#core/base/textFile';
 import type { ExportFormat } from '#core/inspection/exportKeys';
 import { exportHeaders } from '#core/inspection/keyDump';
 import { type FileFormat, isUnsupportedFormat } from '#core/snapshot/fileFormat';
@@ -52,11 +52,11 @@ export async function recognizeFile(path: string): Promise<KnownFile | undefined
   if (size === 0) {
     return undefined;
   }
-  const decoder = new TextDecoder(findUtf16(start));
-  const text = decoder.decode(start).replaceAll('\r\n', '\n');
+  const text = decodeTextFile(start, { isLossy: true }).replaceAll('\r\n', '\n');
   const packed = await readPackedFormat(path);
   const kind = text.includes('\0') ? recognizeBinary(packed) : recognizeText(text, packed);
-  return { kind, ends: text + decoder.decode(end) };
+  // Only the start has the byte order mark.
+  return { kind, ends: decodeTextFile(Buffer.concat([start, end]), { isLossy: true }) };
 }
 
 function recognizeBinary({ format, content }: PackedFormat): FileKind {

@@ -2,8 +2,7 @@ import { fstatSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { getOrCreate } from '#core/base/collections';
 import { EtcdscopeError, isEtcdscopeError } from '#core/base/errors';
-import { checkFileSize } from '#core/base/regularFile';
-import { readTextFile, toUtf8 } from '#core/base/textFile';
+import { checkFileSize, readRegularFile } from '#core/base/regularFile';
 import { frontEnd } from '#report/frontEnd';
 
 /** In bytes. A bundle of all public authorities has about 250 KB. */
@@ -15,14 +14,14 @@ const maxPipeMilliseconds = 120_000;
 const pipeContents = new Map<string, Promise<Buffer>>();
 
 /**
- * Returns the content of a certificate or a key. On the command line, it can also come from `<(command)` or from
+ * Returns the bytes of a certificate or a key. On the command line, it can also come from `<(command)` or from
  * `/dev/stdin`, which keeps a key off the disk.
- * @throws EtcdscopeError as {@link readTextFile}.
+ * @throws EtcdscopeError as {@link readRegularFile}.
  */
 export function readPemFile(path: string): Promise<Buffer> {
   const descriptor = frontEnd.isTerminal ? findInheritedPipe(path) : undefined;
   if (descriptor === undefined) {
-    return readTextFile(path, maxBytes);
+    return readRegularFile(path, maxBytes);
   }
   return getOrCreate(pipeContents, path, () => readPipe(descriptor, path));
 }
@@ -50,5 +49,5 @@ async function readPipe(fd: number, path: string): Promise<Buffer> {
   } catch (cause) {
     throw isEtcdscopeError(cause) ? cause : new EtcdscopeError('file.unreadable', { path, reason: 'EIO' }, { cause });
   }
-  return toUtf8(Buffer.concat(chunks));
+  return Buffer.concat(chunks);
 }

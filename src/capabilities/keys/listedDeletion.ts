@@ -1,10 +1,10 @@
 /** Deletes the keys that a file or a pipe lists. */
 import * as l10n from '@vscode/l10n';
-import { latin1FromBytes, textFromBytes } from '#core/base/bytes';
+import { emptyBytes, latin1FromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { readRegularFile, withFilePurpose } from '#core/base/regularFile';
 import { stdinPath } from '#core/base/remotePath';
-import { toUtf8 } from '#core/base/textFile';
+import { decodeTextFile } from '#core/base/textFile';
 import { bytesFromKeyText, keyText } from '#core/keyspace/keyText';
 import { planChanges } from '#core/writes/changePlan';
 import { hasAsterisk, namesOf } from '#report/keyInput';
@@ -29,7 +29,7 @@ export async function listedDeletion(
 ): Promise<ClusterChange> {
   const reading = path === stdinPath ? readPipe?.(maxListBytes) : readRegularFile(path, maxListBytes);
   const bytes = reading && (await withFilePurpose('listOfKeys', reading));
-  const text = textFromBytes(toUtf8(Buffer.from(bytes ?? [])));
+  const text = decodeTextFile(bytes ?? emptyBytes);
   if (text === undefined || text.includes('\0')) {
     return refusedChange(l10n.t('Nothing was deleted: the list is not text. Create it with etcdscope list.'));
   }

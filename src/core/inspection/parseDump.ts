@@ -1,7 +1,7 @@
 /** The one reader of keys in text files. */
 
-import { textFromBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
+import { decodeTextFile } from '../base/textFile';
 import { parseJsonDump } from './internal/dumps/jsonDump';
 import { parseYamlDump } from './internal/dumps/mapDump';
 import { type DumpFormat, type DumpOptions, exportHeaders, type KeyDump, maxYamlBytes } from './keyDump';
@@ -11,17 +11,16 @@ export const dumpStartBytes = 4096;
 
 /**
  * Returns the keys of a file. It refuses what it would have to guess, because an import writes to a cluster.
- * @param bytes In UTF-8, without a byte order mark.
  * @throws EtcdscopeError as {@link checkDumpStart}; `dump.ambiguous` with a `reason`; `dump.invalid` with `format`,
  * `line` and `reason`; `dump.partial` for an export of which lines are missing.
  */
 export async function parseDump(bytes: Uint8Array, options: DumpOptions = {}): Promise<KeyDump> {
-  const start = Buffer.from(bytes.subarray(0, dumpStartBytes)).toString();
-  const text = textFromBytes(bytes);
+  const text = decodeTextFile(bytes);
   if (text === undefined || text.includes('\0')) {
     throw new EtcdscopeError('dump.unsupported', { format: 'binary' });
   }
-  checkDumpStart(start, bytes.length, options.format);
+  const start = text.slice(0, dumpStartBytes);
+  checkDumpStart(start, Buffer.byteLength(text), options.format);
   return isJson(start, options.format) ? parseJsonDump(text, options) : parseYamlDump(text, options.format === 'map');
 }
 

@@ -3,9 +3,9 @@
  * ways.
  */
 import { joinBytes } from '../base/bytes';
-import { findUtf16 } from '../base/textFile';
+import { isUtf16 } from '../base/textFile';
+import { isSkippable } from '../base/zstandard';
 import { peekLzw } from './internal/archive/lzwStream';
-import { isSkippable } from './internal/archive/zstdStream';
 
 /**
  * `increments` is an incremental backup of etcd-backup-restore, `log` a file of a write-ahead log, and `dump` a text
@@ -90,7 +90,7 @@ export function fileFormatOf(bytes: Uint8Array): FileFormat | undefined {
   if (isLzwBackup(bytes)) {
     return 'lzw';
   }
-  if (findUtf16(bytes)) {
+  if (isUtf16(bytes)) {
     return 'utf16';
   }
   // RFC 1950, 2.2: method 8, a window of 32 KB, and a remainder.

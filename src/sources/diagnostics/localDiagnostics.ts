@@ -9,7 +9,7 @@ import { createGunzip } from 'node:zlib';
 import { drain } from '#core/base/collections';
 import { EtcdscopeError, hasCode, throwIfAborted } from '#core/base/errors';
 import { createPrivateFile, fullPath, openRegularFile } from '#core/base/regularFile';
-import { findUtf16, streamAsUtf8 } from '#core/base/textFile';
+import { isUtf16, streamAsUtf8 } from '#core/base/textFile';
 import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
 import { archiveEntries } from '#core/snapshot/archiveEntries';
 import { fileFormatOf, peekStreamStart } from '#core/snapshot/fileFormat';
@@ -212,7 +212,7 @@ export async function* textFile(
   const { start, content } = isPacked ? await peekStreamStart(explained(unpacked(), name)) : packed;
   const path = isPacked ? undefined : file;
   // A crash leaves zeros in a log, but not in its first line.
-  if ((!findUtf16(start) && start.subarray(0, 100).includes(0)) || /\.(?:xz|bz2|zst|lz4)$/.test(name)) {
+  if ((!isUtf16(start) && start.subarray(0, 100).includes(0)) || /\.(?:xz|bz2|zst|lz4)$/.test(name)) {
     yield { name, kind: 'unread', reason: fileFormatOf(start) === 'database' ? 'snapshot' : 'binary' };
     // An entry of an archive must be read completely, or not at all.
     await drain(file === undefined ? content : []);

@@ -87,16 +87,17 @@ export async function readUserSettings(given?: string): Promise<UserSettings> {
   const files: SettingsFile[] = [];
   let first: Omit<UserSettings, 'files'> | undefined;
   for (const path of given === undefined ? await usualFiles() : [given]) {
-    const bytes = await readTextFile(path, maxBytes).catch(async (error: unknown) => {
+    // VS Code also replaces malformed characters when it reads this file.
+    const content = await readTextFile(path, maxBytes, { isLossy: true }).catch(async (error: unknown) => {
       // A file that exists can have marks, even if it cannot be read.
       if (given !== undefined || (await statRegularFile(path).catch(() => undefined))) {
         throw error;
       }
     });
-    const text = bytes?.toString() ?? '';
+    const text = content ?? '';
     // A file that is being saved, or was cut off, can lack the name of the setting.
     const mayHaveMarks = filesWithSettings.has(path) || (given !== undefined && text.trim() !== '');
-    if (/etcdscope\.(agents\.)?connections/.test(text) || (bytes && mayHaveMarks)) {
+    if (/etcdscope\.(agents\.)?connections/.test(text) || (content !== undefined && mayHaveMarks)) {
       filesWithSettings.add(path);
       const settings = parseSettingsText(text);
       if (settings === undefined) {

@@ -38,7 +38,7 @@ export async function importConnections({ connectionSettings }: ConnectionFeatur
   if (!file) {
     return;
   }
-  const text = (await readTextFile(file.fsPath, maxFileBytes)).toString();
+  const text = await readTextFile(file.fsPath, maxFileBytes);
   const planNow = () => planImport(text, connectionSettings.read().connections);
   const plan = planNow();
   if (!plan) {

@@ -89,7 +89,7 @@ async function chosenFiles(): Promise<readonly MemberConfiguration[]> {
   return Promise.all(
     files.map(async ({ fsPath }) => ({
       source: basename(fsPath),
-      text: (await withFilePurpose('etcdConfiguration', readTextFile(fsPath, maxFile))).toString(),
+      text: await withFilePurpose('etcdConfiguration', readTextFile(fsPath, maxFile, { isLossy: true })),
     })),
   );
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { EtcdscopeError } from '#core/base/errors';
 import { readRegularFile, statRegularFile, withFilePurpose } from '#core/base/regularFile';
-import { readTextFile, toUtf8 } from '#core/base/textFile';
+import { decodeTextFile, readTextFile, refuseAsNotText } from '#core/base/textFile';
 import { parseBootstrapToken, readBootstrapConfiguration } from '#core/encryption/bootstrapData';
 import type { EncryptionConfiguration } from '#core/encryption/encryptionConfiguration';
 import { extractEncryptionConfiguration } from '#core/encryption/extractEncryptionConfiguration';
@@ -38,7 +38,7 @@ export async function readKeyFile(path: string): Promise<KeyFile> {
     const archive = await withFilePurpose('encryptionConfiguration', readRegularFile(path, maxArchiveBytes));
     return { kind: 'archive', configuration: parseEncryptionConfiguration(await findInArchive(archive, path)) };
   }
-  const text = (await withFilePurpose('encryptionConfiguration', readTextFile(path, maxBytes))).toString();
+  const text = await withFilePurpose('encryptionConfiguration', readTextFile(path, maxBytes));
   const password = parseBootstrapToken(text);
   if (password !== undefined) {
     return { kind: 'token', password };
@@ -53,7 +53,7 @@ async function findInArchive(archive: Buffer, path: string): Promise<string> {
   if (!newest) {
     throw new EtcdscopeError('encryption.noConfiguration', { reason: 'notInArchive' });
   }
-  return newest[1].toString();
+  return decodeTextFile(newest[1]) ?? refuseAsNotText(path);
 }
 
 /**
@@ -85,7 +85,7 @@ export async function readHashedConfiguration(
 ): Promise<{ readonly configuration: EncryptionConfiguration; readonly hash: string }> {
   const bytes = await withFilePurpose('encryptionConfiguration', readRegularFile(path, maxBytes));
   return {
-    configuration: parseEncryptionConfiguration(toUtf8(bytes).toString()),
+    configuration: parseEncryptionConfiguration(decodeTextFile(bytes) ?? refuseAsNotText(path)),
     hash: createHash('sha256').update(bytes).digest('hex'),
   };
 }

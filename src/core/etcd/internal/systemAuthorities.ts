@@ -64,5 +64,5 @@ async function listFiles(folder: string): Promise<readonly string[]> {
 }
 
 async function readText(path: string | undefined): Promise<string> {
-  return path ? String(await readTextFile(path, maxPemBytes).catch(() => '')) : '';
+  return path ? await readTextFile(path, maxPemBytes, { isLossy: true }).catch(() => '') : '';
 }

@@ -3,6 +3,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { EtcdscopeError } from '../../base/errors';
+import { decodeTextFile } from '../../base/textFile';
 import type { TlsOptions } from '../tlsOptions';
 
 /** TLS material for gRPC and node:tls, with a decrypted key. */
@@ -67,26 +68,30 @@ function pem(given: Uint8Array | string, field: string): Buffer {
   if (bytes.length > maxPemBytes) {
     throw new EtcdscopeError('tls.badCertificateFile', { field, reason: 'tooLarge' });
   }
-  return bytes[0] === derSequence ? pemFromDer(bytes) : bytes;
+  // The comments around the blocks can be in any encoding.
+  return pemFromDer(bytes) ?? Buffer.from(decodeTextFile(bytes, { isLossy: true }));
 }
 
 /** The first byte of each certificate and key in DER (ITU-T X.690). */
 const derSequence = 0x30;
 
-/** Returns the same bytes if they are neither a certificate nor an unencrypted key. */
-function pemFromDer(der: Buffer): Buffer {
+/** Returns undefined if the bytes are neither a certificate nor an unencrypted key in DER. */
+function pemFromDer(der: Buffer): Buffer | undefined {
+  // A file in PEM can begin with the digit 0, which is the same byte.
+  if (der[0] !== derSequence || der.includes('-----BEGIN')) {
+    return undefined;
+  }
   const asKeys = (['pkcs8', 'pkcs1', 'sec1'] as const).map(
     type => () => createPrivateKey({ key: der, format: 'der', type }).export({ type: 'pkcs8', format: 'pem' }),
   );
-  // A file in PEM can begin with the digit 0, which is the same byte.
-  for (const convert of der.includes('-----BEGIN') ? [] : [() => new X509Certificate(der).toString(), ...asKeys]) {
+  for (const convert of [() => new X509Certificate(der).toString(), ...asKeys]) {
     try {
       return Buffer.from(convert());
     } catch {
       // The next form may fit.
     }
   }
-  return der;
+  return undefined;
 }
 
 /** Returns each certificate of a PEM text. */

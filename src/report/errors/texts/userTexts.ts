@@ -63,6 +63,11 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
         if (fact('reason') === 'tooLarge' && fact('limit') && fact('file') !== 'protobuf') {
           return tooLargeSentence(path, Number(fact('limit')), fact('file'));
         }
+        if (fact('reason') === 'notText') {
+          return l10n.t('{path} is not text in UTF-8 or UTF-16. Save it as UTF-8, or choose a different file.', {
+            path,
+          });
+        }
         if (fact('file') === 'encryptionConfiguration') {
           return configurationFile(path, fact('reason'));
         }

@@ -54,7 +54,7 @@ export async function findConfigurations(root = '/'): Promise<readonly FoundConf
 /** Returns the path that the API server's static pod names, translated from the pod's mount to the host. */
 async function fileNamedByManifest(root: string): Promise<string | undefined> {
   try {
-    const text = (await readTextFile(join(root, manifest), maxManifestBytes)).toString('utf8');
+    const text = await readTextFile(join(root, manifest), maxManifestBytes);
     const pod: JsonValue = parse(text, { maxAliasCount: 100 });
     const file = flagOf(pod);
     return file === undefined || !isAbsolute(file) ? undefined : join(root, onHost(pod, file));

@@ -55,11 +55,12 @@ async function readProtoFiles(first: string) {
   let left = maxBytes;
   for (const path of paths) {
     versions.push(await fileVersion(path));
-    const bytes = await readTextFile(path, left);
-    left -= bytes.length;
+    // protoc accepts comments in any encoding.
+    const text = await readTextFile(path, left, { isLossy: true });
+    left -= text.length;
     let imports: readonly string[];
     try {
-      const parsed = protobuf.parse(bytes.toString(), root, { keepCase: true });
+      const parsed = protobuf.parse(text, root, { keepCase: true });
       imports = [...(parsed.imports ?? []), ...(parsed.weakImports ?? [])];
     } catch (error) {
       const line = /line (\d+)\)$/.exec(String(error))?.[1];
