@@ -124,7 +124,7 @@ class ValueMapper<Result> {
 
   close(): void {
     for (const thread of this.threads) {
-      thread.end();
+      thread.endSoon();
     }
   }
 

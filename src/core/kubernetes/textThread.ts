@@ -184,8 +184,8 @@ export async function encodeMessageTextInThread(
 /** Like `readSchemaFile`, but in a thread: the time that the parser takes grows faster than the size of a file. */
 export async function readSchemaFileInThread(path: string): Promise<MessageSchemaFile> {
   const result = await unlessTooLarge(callThread('readSchemaFile', path));
-  if (!result || 'facts' in result) {
-    throw new EtcdscopeError('file.unreadable', result?.facts ?? { path, reason: 'tooLarge', file: 'protobuf' });
+  if (!result) {
+    throw new EtcdscopeError('file.unreadable', { path, reason: 'tooLarge', file: 'protobuf' });
   }
   return result;
 }

@@ -1,6 +1,7 @@
 /** The entry point of a `ValueThread`. It is bundled to dist/valuesThread.mjs. */
 
-import { parentPort, workerData } from 'node:worker_threads';
+import { workerData } from 'node:worker_threads';
+import { answerCalls } from '../../../base/workerThread';
 import { cellsTask } from '../../objectCells';
 import type { ValueTask } from '../../valueTask';
 import { leftoversTask } from '../leftovers/objectFacts';
@@ -15,6 +16,4 @@ if (!task) {
 }
 const work = task.prepare(order.settings);
 
-parentPort?.on('message', (batch: PackedBatch) => {
-  parentPort?.postMessage(unpackValues(memory, batch).map(stored => work(stored)));
-});
+answerCalls((batch: PackedBatch) => unpackValues(memory, batch).map(stored => work(stored)));

@@ -3,8 +3,7 @@
  * directly. Other modules import only its types.
  */
 
-import { parentPort } from 'node:worker_threads';
-import type { EtcdscopeError } from '../../../base/errors';
+import { answerCalls } from '../../../base/workerThread';
 import { hasSecret } from '../../concealValue';
 import type { DecodedValue } from '../../decodedValue';
 import { decodeValue } from '../../decodeValue';
@@ -67,8 +66,7 @@ const calls = {
   mergeText,
   writeJsonLike,
   packedTextsOf: (values: readonly Uint8Array[]) => packedTextsOf(values),
-  // An error would lose its facts on the way.
-  readSchemaFile: (path: string) => readSchemaFile(path).catch(({ facts }: EtcdscopeError) => ({ facts })),
+  readSchemaFile,
   readNodes,
   renderEntry,
   textOfMessage,
@@ -88,28 +86,22 @@ export type ThreadCalls = typeof calls;
 export type CallName = keyof ThreadCalls;
 
 export interface ThreadCall {
-  readonly id: number;
   readonly name: CallName;
   readonly args: readonly unknown[];
 }
 
-export type ThreadAnswer = { readonly id: number } & (
-  | { readonly kind: 'done'; readonly result: unknown }
-  /** The text cannot be stored. */
-  | { readonly kind: 'refused'; readonly problems: readonly EditProblem[] }
-  | { readonly kind: 'crashed'; readonly message: string }
-);
+/** The problems are those of an `EditError`, which would lose them on the way. */
+export type ThreadAnswer<Result> = { readonly result: Result } | { readonly problems: readonly EditProblem[] };
 
-async function answer({ id, name, args }: ThreadCall): Promise<ThreadAnswer> {
+answerCalls(async ({ name, args }: ThreadCall): Promise<ThreadAnswer<unknown>> => {
   try {
     // The caller is callThread.ts, whose types ensure that the arguments match the function.
     const call = calls[name] as (...args: readonly unknown[]) => unknown;
-    return { id, kind: 'done', result: await call(...args) };
+    return { result: await call(...args) };
   } catch (error) {
-    return isEditError(error)
-      ? { id, kind: 'refused', problems: error.problems }
-      : { id, kind: 'crashed', message: error instanceof Error ? error.name : 'unknown' };
+    if (isEditError(error)) {
+      return { problems: error.problems };
+    }
+    throw error;
   }
-}
-
-parentPort?.on('message', (call: ThreadCall) => void answer(call).then(each => parentPort?.postMessage(each)));
+});

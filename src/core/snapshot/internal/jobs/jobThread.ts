@@ -5,20 +5,13 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
-import { type ErrorCode, type ErrorFacts, EtcdscopeError } from '../../../base/errors';
-import { endThreadSoon } from '../../../base/processors';
+import { WorkerThread } from '../../../base/workerThread';
 import type { JobInputs, JobName, JobResults } from './jobs';
 
 export interface JobOrder<Name extends JobName = JobName> {
   readonly name: Name;
   readonly input: JobInputs[Name];
 }
-
-export type JobMessage =
-  | { readonly kind: 'progress'; readonly share: number }
-  | { readonly kind: 'done'; readonly result: unknown }
-  | { readonly kind: 'failed'; readonly code: ErrorCode; readonly facts: ErrorFacts; readonly cause?: unknown };
 
 /**
  * Limits for the thread's heap. The data that grows with a file is in typed arrays, which are not on the heap. Objects
@@ -38,36 +31,9 @@ function workerFile(): string {
 }
 
 /** Must be terminated with {@link end}, which also stops a running job. */
-export class JobThread {
-  private readonly worker = new Worker(workerFile(), {
-    workerData: threadMark,
-    resourceLimits,
-    // The options with which VS Code starts its own process must not apply to this thread.
-    execArgv: [],
-  });
-  private settle: ((message: Exclude<JobMessage, { kind: 'progress' }>) => void) | undefined;
-  private reject: ((error: unknown) => void) | undefined;
-  /** The reason why the thread can run no further jobs. */
-  private failure: unknown;
-  private onProgress: ((share: number) => void) | undefined;
-
+export class JobThread extends WorkerThread {
   constructor() {
-    this.worker.on('message', (message: JobMessage) => {
-      if (message.kind === 'progress') {
-        this.onProgress?.(message.share);
-      } else {
-        this.settle?.(message);
-      }
-    });
-    this.worker.on('error', (cause: unknown) => {
-      this.fail(new EtcdscopeError('call.failed', { reason: 'worker' }, { cause }));
-    });
-    this.worker.on('exit', () => this.fail(new EtcdscopeError('call.failed', { reason: 'worker ended' })));
-  }
-
-  private fail(error: unknown): void {
-    this.failure ??= error;
-    this.reject?.(this.failure);
+    super(workerFile(), { workerData: threadMark, resourceLimits });
   }
 
   /**
@@ -80,34 +46,8 @@ export class JobThread {
     input: JobInputs[Name],
     onProgress?: (share: number) => void,
   ): Promise<JobResults[Name]> {
-    return new Promise((resolve, reject) => {
-      if (this.failure !== undefined) {
-        reject(this.failure);
-        return;
-      }
-      this.onProgress = onProgress;
-      this.reject = reject;
-      this.settle = message => {
-        if (message.kind === 'done') {
-          // The thread is built from the same table of jobs, so the result has the type of the requested job.
-          resolve(message.result as JobResults[Name]);
-        } else {
-          reject(new EtcdscopeError(message.code, message.facts, { cause: message.cause }));
-        }
-      };
-      const order: JobOrder<Name> = { name, input };
-      this.worker.postMessage(order, [...buffersIn(order)]);
-    });
-  }
-
-  /** For a thread that has no more jobs. */
-  endSoon(): void {
-    endThreadSoon(this.worker);
-  }
-
-  /** Resolves when the thread no longer reads the file. */
-  async end(): Promise<void> {
-    await this.worker.terminate();
+    const order: JobOrder<Name> = { name, input };
+    return this.call(order, [...buffersIn(order)], onProgress);
   }
 }
 

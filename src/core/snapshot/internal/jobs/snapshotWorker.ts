@@ -1,7 +1,7 @@
 /** The entry point of a `JobThread`. */
 
-import { parentPort, workerData } from 'node:worker_threads';
-import { errorWithoutMessage, isEtcdscopeError } from '../../../base/errors';
+import { workerData } from 'node:worker_threads';
+import { answerCalls } from '../../../base/workerThread';
 import { logJobs } from '../../logJobs';
 import { sizeWithoutDigest } from '../../snapshotDigest';
 import { unpackLogFiles } from '../archive/unpackLogFiles';
@@ -11,8 +11,8 @@ import { joinParts } from '../keyIndex/joinParts';
 import { sortShare } from '../keyIndex/sortShare';
 import { convertKine } from '../kine/convertKine';
 import { rebuildFile } from '../rebuild/rebuildFile';
-import { fileJobs, type Job, type JobName, type Jobs } from './jobs';
-import { buffersIn, type JobMessage, type JobOrder, threadMark } from './jobThread';
+import { fileJobs, type JobName, type Jobs } from './jobs';
+import { buffersIn, type JobOrder, threadMark } from './jobThread';
 
 /** Milliseconds between two progress reports. */
 const reportInterval = 100;
@@ -38,22 +38,11 @@ function* atOnce<Result>(job: () => Result): Generator<number, Result> {
   return job();
 }
 
-type Send = (message: JobMessage, transfer?: ArrayBuffer[]) => void;
-
-async function doOrder<Name extends JobName>({ name, input }: JobOrder<Name>, send: Send): Promise<void> {
-  try {
-    const result = await drive(jobs[name](input), send);
-    send({ kind: 'done', result }, [...buffersIn(result)]);
-  } catch (error) {
-    send(
-      isEtcdscopeError(error)
-        ? { kind: 'failed', code: error.code, facts: error.facts }
-        : { kind: 'failed', code: 'call.failed', facts: { reason: 'worker' }, cause: errorWithoutMessage(error) },
-    );
-  }
-}
-
-async function drive<Result>(job: Job<Result>, send: Send): Promise<Result> {
+async function doOrder<Name extends JobName>(
+  { name, input }: JobOrder<Name>,
+  onProgress: (share: number) => void,
+): Promise<unknown> {
+  const job = jobs[name](input);
   let nextReport = Date.now() + reportInterval;
   for (;;) {
     const step = await job.next();
@@ -63,12 +52,11 @@ async function drive<Result>(job: Job<Result>, send: Send): Promise<Result> {
     const now = Date.now();
     if (now >= nextReport) {
       nextReport = now + reportInterval;
-      send({ kind: 'progress', share: step.value });
+      onProgress(step.value);
     }
   }
 }
 
-const port = parentPort;
-if (port && workerData === threadMark) {
-  port.on('message', (order: JobOrder) => doOrder(order, (message, transfer) => port.postMessage(message, transfer)));
+if (workerData === threadMark) {
+  answerCalls<JobOrder>(doOrder, result => [...buffersIn(result)]);
 }
