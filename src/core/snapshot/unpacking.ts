@@ -4,24 +4,18 @@ import { statfs } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream';
 import { createUnzip } from 'node:zlib';
-import { Decompress } from 'fzstd';
-import xxhash from 'xxhash-wasm';
-import { joinBytes } from '../base/bytes';
+import { equalBytes } from '../base/bytes';
 import { drain } from '../base/collections';
 import { EtcdscopeError, isEtcdscopeError } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import { openRegularFile } from '../base/regularFile';
-import { blockHeaderBytes, readBlockHeader, readFrameHeader } from '../base/zstdHeaders';
+import { isSkippable, unpackFrame, zstandardMagic } from '../base/zstandard';
 import { ByteStream } from './byteStream';
 import type { FileFormat } from './fileFormat';
 import { fileFormatOf, formatBytes } from './fileFormat';
 import { unpackLzw } from './internal/archive/lzwStream';
 import { notUnpacked } from './internal/archive/notUnpacked';
-import { isSkippable } from './internal/archive/zstdStream';
 
-const frameMagic = 0xfd2fb528;
-
-const checksumBytes = 4;
 /** Bytes. `zstd -d` has the same limit by default. */
 const maxWindow = 128 * 1024 ** 2;
 /**
@@ -44,60 +38,34 @@ async function* unpackZstd(packed: Readable): AsyncGenerator<Uint8Array, void> {
 }
 
 async function* unpackFrames(stream: ByteStream): AsyncGenerator<Uint8Array, void> {
-  const { create64 } = await xxhash();
+  const parts: Uint8Array[] = [];
   let blocks = 0;
   let unpackedBytes = 0;
   while (await stream.hasMore()) {
-    const parts: Uint8Array[] = [];
-    const frame = new Decompress(part => parts.push(part.slice()));
-    const hash = create64();
-    for await (const { bytes, isLast, checksum } of splitFrame(stream)) {
+    const magic = await stream.take(zstandardMagic.length);
+    if (isSkippable(magic)) {
+      await drain(stream.pieces((await stream.take(4)).readUInt32LE()));
+      continue;
+    }
+    if (!equalBytes(magic, zstandardMagic)) {
+      throw notUnpacked('damaged');
+    }
+    const frame = unpackFrame({ maxWindow }, content => {
       if (++blocks > spareBlocks + unpackedBytes / minAverageBlock) {
         throw unsupported();
       }
-      try {
-        frame.push(bytes, isLast);
-      } catch {
-        throw notUnpacked('damaged');
-      }
-      for (const part of parts.splice(0).filter(({ length }) => length > 0)) {
-        unpackedBytes += part.length;
-        hash.update(part);
-        yield part;
-      }
-      if (checksum !== undefined && BigInt.asUintN(32, hash.digest()) !== BigInt(checksum)) {
-        throw notUnpacked('damaged');
-      }
+      unpackedBytes += content.length;
+      parts.push(content);
+    });
+    let step = frame.next();
+    while (!step.done) {
+      step = frame.next(await stream.take(step.value));
+      yield* parts.splice(0).filter(({ length }) => length > 0);
       await yieldIfDue();
     }
-  }
-}
-
-/** Yields the blocks of the next frame: the first with the header, and the last with the checksum. */
-async function* splitFrame(
-  stream: ByteStream,
-): AsyncGenerator<{ bytes: Uint8Array; isLast: boolean; checksum: number | undefined }, void> {
-  const magic = await stream.take(4);
-  if (isSkippable(magic)) {
-    await drain(stream.pieces((await stream.take(4)).readUInt32LE()));
-    return;
-  }
-  if (magic.readUInt32LE() !== frameMagic) {
-    throw notUnpacked('damaged');
-  }
-  const start = joinBytes([magic, await stream.take(1)]);
-  let header = joinBytes([start, await stream.take(readFrameHeader(start).length - start.length)]);
-  const { window, hasChecksum } = readFrameHeader(header);
-  if (window > maxWindow) {
-    throw unsupported();
-  }
-  for (let isLast = false; !isLast; header = new Uint8Array(0)) {
-    const blockHeader = await stream.take(blockHeaderBytes);
-    const block = readBlockHeader(blockHeader, 0);
-    isLast = block.isLast;
-    const content = await stream.take(block.length + (isLast && hasChecksum ? checksumBytes : 0));
-    const checksum = isLast && hasChecksum ? content.readUInt32LE(block.length) : undefined;
-    yield { bytes: joinBytes([header, blockHeader, content]), isLast, checksum };
+    if (step.value !== 'complete') {
+      throw step.value === 'damaged' ? notUnpacked('damaged') : unsupported();
+    }
   }
 }
 

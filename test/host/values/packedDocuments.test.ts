@@ -4,7 +4,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { encode } from '@msgpack/msgpack';
 import * as vscode from 'vscode';
 import { bytesFromText, textFromBytes } from '#core/base/bytes';
-import { packWithPackage } from '#core/kubernetes/internal/layers/zstandard';
+import { zstandard } from '#core/kubernetes/internal/layers/zstandard';
 import { unpackValue } from '#core/kubernetes/unpackValue';
 import { commands } from '#manifest/commands';
 import { settings, views } from '#manifest/ids';
@@ -67,7 +67,7 @@ describe('documents of packed and encoded values', function () {
   });
 
   it('are compressed again with Zstandard @packaged', async () => {
-    await cluster.put('/packed/zstandard', await packWithPackage(bytesFromText('{"mode":"blue"}')));
+    await cluster.put('/packed/zstandard', await zstandard.pack(bytesFromText('{"mode":"blue"}'), new Uint8Array(0)));
     const document = await openEditor(uriOf('/packed/zstandard'));
     const json = JSON.stringify({ mode: 'green'.repeat(1000) });
     await type(document, json);

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { deflateSync, gzipSync } from 'node:zlib';
+import xxhash from 'xxhash-wasm';
 import { bytesFromText, textFromBytes } from '#core/base/bytes';
 import type { LayerKind } from '#core/kubernetes/internal/layers/layer';
 import { LayerTooLargeError } from '#core/kubernetes/internal/layers/layer';
 import { snappy, snappyFrames } from '#core/kubernetes/internal/layers/snappy';
-import { packWithPackage, unpackFrame, zstandard } from '#core/kubernetes/internal/layers/zstandard';
+import { zstandard } from '#core/kubernetes/internal/layers/zstandard';
 import { packLike, unpackValue } from '#core/kubernetes/unpackValue';
 import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
 
@@ -58,11 +59,32 @@ describe('values in layers', () => {
     }
   });
 
-  it('are compressed with Zstandard, also if Node.js lacks it', async () => {
+  it('are compressed with Zstandard', async () => {
     const content = Uint8Array.from({ length: 400_000 }, (_, index) => index % 251);
-    for (const frame of [await zstandard.pack(content, none), await packWithPackage(content)]) {
-      assert.ok(frame.length < content.length / 100, `${frame.length} bytes`);
-      assert.deepEqual(Buffer.from(unpackValue(frame).content), Buffer.from(content));
+    const frame = await zstandard.pack(content, none);
+    assert.ok(frame.length < content.length / 100, `${frame.length} bytes`);
+    assert.deepEqual(Buffer.from(unpackValue(frame).content), Buffer.from(content));
+  });
+
+  it('are unpacked with any window of Zstandard, but not with a wrong checksum or bytes after their end', async () => {
+    const { h64Raw } = await xxhash();
+    const random = seededRandom(1);
+    for (let length = 0; length < 200; length++) {
+      const content = Buffer.from(Array.from({ length }, () => random.below(256)));
+      const split = random.below(length + 1);
+      const rawBlock = (part: Buffer, last: number) => [(part.length << 3) | last, part.length >> 5, 0, ...part];
+      const checksum = Buffer.alloc(8);
+      checksum.writeBigUInt64LE(h64Raw(content));
+      // The windows go up to 2 GiB, as with `zstd --long=31`.
+      const header = [0x28, 0xb5, 0x2f, 0xfd, 4, length % 0xa9];
+      const blocks = [...rawBlock(content.subarray(0, split), 0), ...rawBlock(content.subarray(split), 1)];
+      const frame = Buffer.from([...header, ...blocks, ...checksum.subarray(0, 4)]);
+      assert.deepEqual(zstandard.unpack(frame, 1024), new Uint8Array(content), `${length} bytes`);
+      const changed = Buffer.from(frame);
+      changed.writeUInt8(frame.readUInt8(frame.length - 1) ^ 1, frame.length - 1);
+      for (const damaged of [changed, frame.subarray(0, -1), Buffer.concat([frame, Buffer.of(0)])]) {
+        assert.equal(zstandard.unpack(damaged, 1024), undefined, `${length} bytes`);
+      }
     }
   });
 
@@ -88,6 +110,6 @@ describe('values in layers', () => {
     const block = Buffer.from([0x0a, 0, 0, 0x61]);
     const blocks = Buffer.concat(Array.from({ length: 100_000 }, () => block));
     const frame = Buffer.concat([Buffer.from('28b52ffd0068', 'hex'), blocks, Buffer.from([0x0b, 0, 0, 0x61])]);
-    assert.throws(() => unpackFrame(frame, 32 * 1024), LayerTooLargeError);
+    assert.throws(() => zstandard.unpack(frame, 16 * 1024 * 1024 - 1), LayerTooLargeError);
   });
 });
