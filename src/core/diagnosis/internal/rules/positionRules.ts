@@ -6,7 +6,7 @@ import { type Evidence, evidenceWithoutLine } from '../../evidence';
 import { certain, type Finding, isExplained, type Rule, type SymptomId } from '../../finding';
 import { findUnusedDatabases } from '../../findingDetails';
 import { factOnNode, type KnownMember, lacksOwnData, ownPeerUrl, restoreOf, storedMemberId } from '../../knownMember';
-import { hasUnsharedWrites } from '../../memberPosition';
+import { hasUnsharedWrites, type UnusedFolder } from '../../memberPosition';
 import { findMemberList, hasQuorum, listNewestMembers } from '../../membership';
 import { listedUrlOf } from './membershipRules';
 
@@ -17,8 +17,13 @@ function quotePosition(member: KnownMember): Evidence | undefined {
     return answer?.evidence;
   }
   const { memberId, clusterId, commitIndex, revision } = position;
-  const facts = Object.entries({ member: memberId, cluster: clusterId, commit: commitIndex, revision });
-  const known = facts.filter(([, value]) => value !== undefined).map(([name, value]) => `${name}=${value}`);
+  const facts = { member: memberId, cluster: clusterId, commit: commitIndex, revision };
+  const known: string[] = [];
+  for (const [name, value] of Object.entries(facts)) {
+    if (value !== undefined) {
+      known.push(`${name}=${value}`);
+    }
+  }
   return factOnNode(member, `${node?.dataDirectory}/member`, known.join(' '));
 }
 
@@ -28,91 +33,149 @@ export const dataOfOtherMember: Rule = cluster => {
   if (!list) {
     return [...findExchanges(cluster.members), ...findTwins(cluster.members)];
   }
-  return cluster.members.flatMap(member => {
+  const findings: Finding[] = [];
+  for (const member of cluster.members) {
     const id = storedMemberId(member);
     const owner = cluster.members.find(({ listed }) => listed && listed.id === id && list.members.includes(listed));
+    if (!member.node || !owner || owner === member) {
+      continue;
+    }
     // Two members that have exchanged their directories can both work.
-    const areBothServing = member.answer?.hasLeader && owner?.answer?.hasLeader && owner.answer.id !== id;
-    if (!member.node || !owner || owner === member || areBothServing) {
-      return [];
+    if (isServing(member) && isServing(owner) && storedMemberId(owner) !== id) {
+      continue;
     }
     const row = evidenceWithoutLine(list.evidence.file, `member list: ${id} ${owner.listed?.peerUrl}`);
-    return [certain('data-of-other-member', [member], [quotePosition(member), row], { subject: owner.name })];
-  });
+    findings.push(certain('data-of-other-member', [member], [quotePosition(member), row], { subject: owner.name }));
+  }
+  return findings;
 };
+
+function isServing({ answer }: KnownMember): boolean {
+  return answer?.hasLeader === true;
+}
+
+/** Returns true if the ID of a member is listed with the peer URL that `other` is started with. */
+function isListedAt(member: KnownMember, other: KnownMember): boolean {
+  return addressOf(listedUrlOf(member).url) === addressOf(ownPeerUrl(other));
+}
 
 /** Each of two members finds its ID listed with the peer URL of the other one. */
 function findExchanges(members: readonly KnownMember[]): readonly Finding[] {
-  const isListedAt = (member: KnownMember, other: KnownMember) =>
-    member.position && ownPeerUrl(other) && addressOf(listedUrlOf(member).url) === addressOf(ownPeerUrl(other));
-  return members
-    .filter(member => members.some(other => other !== member && isListedAt(member, other) && isListedAt(other, member)))
-    .map(member => certain('data-exchanged', [member], [quotePosition(member), listedUrlOf(member).evidence]));
+  const known = members.filter(member => member.position && ownPeerUrl(member));
+  const findings: Finding[] = [];
+  for (const member of known) {
+    if (known.some(other => other !== member && isListedAt(member, other) && isListedAt(other, member))) {
+      findings.push(certain('data-exchanged', [member], [quotePosition(member), listedUrlOf(member).evidence]));
+    }
+  }
+  return findings;
 }
 
 /** Without a member list, the logs say whose ID it is. After a restore, all members can be the wrong ones. */
 function findTwins(members: readonly KnownMember[]): readonly Finding[] {
   const identified = members.filter(member => member.position?.memberId && !restoreOf(member));
   const groups = groupBy(identified, ({ position }) => `${position?.clusterId} ${position?.memberId}`);
-  return [...groups.values()].flatMap(twins => {
-    const owner = twins.find(member => addressOf(listedUrlOf(member).url) === addressOf(ownPeerUrl(member)));
-    const copies = twins.filter(member => member !== owner);
-    return twins.length > 1
-      ? [certain('data-of-other-member', owner ? copies : [], twins.map(quotePosition), { subject: owner?.name })]
-      : [];
-  });
+  const findings: Finding[] = [];
+  for (const twins of groups.values()) {
+    if (twins.length < 2) {
+      continue;
+    }
+    const owner = twins.find(member => isListedAt(member, member));
+    // Without an owner, any of them can be the original, so the finding names none as a copy.
+    const copies = owner ? twins.filter(member => member !== owner) : [];
+    findings.push(certain('data-of-other-member', copies, twins.map(quotePosition), { subject: owner?.name }));
+  }
+  return findings;
 }
 
 /** The majority can be the side that has lost writes, as after two machines were returned to old disk snapshots. */
 export const unsharedWrites: Rule = cluster => {
   const ahead = cluster.members.filter(({ position }) => hasUnsharedWrites(position));
-  if (ahead.length === 0) {
-    return [];
-  }
-  if (ahead.some(({ position }) => position?.comparison?.against === 'files')) {
+  const isComparedWithFiles = ahead.some(({ position }) => position?.comparison?.against === 'files');
+  if (isComparedWithFiles) {
     const sides = [...new Set([...listNewestMembers(cluster), ...ahead])];
     return [certain('histories-diverged', sides, sides.map(quotePosition))];
   }
-  return ahead.map(member => {
-    const id = member.position?.comparison?.history === 'diverged' ? 'histories-diverged' : 'ahead-of-majority';
-    return certain(id, [member], [quotePosition(member), cluster.main?.evidence]);
-  });
+  const findings: Finding[] = [];
+  for (const member of ahead) {
+    const lines = [quotePosition(member), cluster.main?.evidence];
+    if (member.position?.comparison?.history === 'diverged') {
+      findings.push(certain('histories-diverged', [member], lines));
+    } else {
+      findings.push(certain('ahead-of-majority', [member], lines));
+    }
+  }
+  return findings;
 };
 
 /** A member that does not answer, and whose files are those of a different cluster. */
 export const dataOfOtherCluster: Rule = (cluster, earlier) => {
   const list = findMemberList(cluster);
-  return cluster.members.flatMap(member => {
-    const { answer, listed, position: { clusterId, revision = 0n } = {} } = member;
-    const isListed = listed !== undefined && list?.members.includes(listed);
-    if (answer || !isListed || !clusterId || clusterId === list?.clusterId || revision <= 1n) {
-      return [];
+  if (!list) {
+    return [];
+  }
+  const findings: Finding[] = [];
+  for (const member of cluster.members) {
+    const { answer, listed, position } = member;
+    const isListed = listed !== undefined && list.members.includes(listed);
+    if (answer || !isListed || !position || isExplained(earlier, member)) {
+      continue;
+    }
+    const { clusterId, revision = 0n } = position;
+    // An empty database is at revision 1.
+    if (!clusterId || clusterId === list.clusterId || revision <= 1n) {
+      continue;
     }
     const restore = restoreOf(member);
-    const lines = [quotePosition(member), list?.evidence, restore];
-    return isExplained(earlier, member)
-      ? []
-      : [certain(restore ? 'restored-alone' : 'cluster-id-mismatch', [member], lines)];
-  });
+    if (restore) {
+      findings.push(certain('restored-alone', [member], [quotePosition(member), list.evidence, restore]));
+    } else {
+      findings.push(certain('cluster-id-mismatch', [member], [quotePosition(member), list.evidence]));
+    }
+  }
+  return findings;
 };
 
 /** Members without data would join one with older data, and the writes in their former directories would be lost. */
 export const newestDataUnused: Rule = (cluster, earlier) => {
-  const inUse = cluster.members.flatMap(({ answer, position }) => (answer ?? position)?.revision ?? []);
-  return cluster.members
-    .filter(member => !hasQuorum(cluster) && !member.answer?.hasLeader && !isExplained(earlier, member))
-    .filter(({ position }) => position?.unused && inUse.every(revision => revision < (position.unused?.revision ?? 0n)))
-    .map(member => certain('newest-data-unused', [member], [quoteUnused(member)]));
+  if (hasQuorum(cluster)) {
+    return [];
+  }
+  const revisionsInUse = cluster.members.map(findRevisionInUse).filter(revision => revision !== undefined);
+  const findings: Finding[] = [];
+  for (const member of cluster.members) {
+    const unused = member.position?.unused;
+    if (!unused || isServing(member) || isExplained(earlier, member)) {
+      continue;
+    }
+    const unusedRevision = unused.revision ?? 0n;
+    if (revisionsInUse.every(revision => revision < unusedRevision)) {
+      findings.push(certain('newest-data-unused', [member], [quoteUnused(member, unused)]));
+    }
+  }
+  return findings;
 };
 
-/** Members that were started empty can have outvoted their own former data. The cluster then looks healthy. */
-export const writesLeftBehind: Rule<SymptomId> = ({ members, main }) =>
-  members
-    .filter(({ position }) => position?.unused?.comparison?.against === 'serving' && hasUnsharedWrites(position.unused))
-    .map(member => certain('writes-left-behind', [member], [quoteUnused(member), main?.evidence]));
+function findRevisionInUse({ answer, position }: KnownMember): bigint | undefined {
+  if (answer) {
+    return answer.revision;
+  }
+  return position?.revision;
+}
 
-function quoteUnused(member: KnownMember): Evidence {
-  const { path = '', clusterId, revision } = member.position?.unused ?? {};
+/** Members that were started empty can have outvoted their own former data. The cluster then looks healthy. */
+export const writesLeftBehind: Rule<SymptomId> = ({ members, main }) => {
+  const findings: Finding<SymptomId>[] = [];
+  for (const member of members) {
+    const unused = member.position?.unused;
+    if (unused?.comparison?.against === 'serving' && hasUnsharedWrites(unused)) {
+      findings.push(certain('writes-left-behind', [member], [quoteUnused(member, unused), main?.evidence]));
+    }
+  }
+  return findings;
+};
+
+function quoteUnused(member: KnownMember, { path, clusterId, revision }: UnusedFolder): Evidence {
   return factOnNode(member, path, `cluster=${clusterId} revision=${revision}`);
 }
 
@@ -121,8 +184,18 @@ function quoteEmptiness(member: KnownMember): Evidence {
 }
 
 /** Without a quorum, a member that has lost its data only waits to join, and logs nothing about that. */
-export const missingData: Rule = (cluster, earlier) =>
-  cluster.members
-    .filter(member => lacksOwnData(member) && !member.answer && member.listed?.name !== '')
-    .filter(member => hasQuorum(cluster) === false && !isExplained(earlier, member))
-    .map(member => certain('data-missing', [member], [quoteEmptiness(member), ...findUnusedDatabases(member)]));
+export const missingData: Rule = (cluster, earlier) => {
+  // Undefined means that the quorum is unknown.
+  if (hasQuorum(cluster) !== false) {
+    return [];
+  }
+  const findings: Finding[] = [];
+  for (const member of cluster.members) {
+    // A member that was added has no name until its first start, and cannot have lost anything.
+    const hasNeverStarted = member.listed?.name === '';
+    if (lacksOwnData(member) && !member.answer && !hasNeverStarted && !isExplained(earlier, member)) {
+      findings.push(certain('data-missing', [member], [quoteEmptiness(member), ...findUnusedDatabases(member)]));
+    }
+  }
+  return findings;
+};
