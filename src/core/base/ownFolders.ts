@@ -79,8 +79,8 @@ async function readCommand(pid: number): Promise<string> {
 // Names of files and folders that say which process they belong to. What a killed process has left is recognized by its
 // name, and what another window still uses is never touched.
 
-/** The machine, the process, when it started, and a random part. Earlier versions did not write when it started. */
-const ownName = /^(.+)-(\d+)(?:\.(\d*))?-[A-Za-z0-9]{6}$/;
+/** The machine, the process, when it started (only on Linux), and a random part. */
+const ownName = /^(.+)-(\d+)\.(\d*)-[A-Za-z0-9]{6}$/;
 
 /**
  * Maximum age in milliseconds of what a different machine has created. A home directory can be shared with machines

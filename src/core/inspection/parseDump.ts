@@ -48,8 +48,7 @@ function findOtherFormat(start: string, format: DumpFormat | undefined): string 
   if (start.trim() === '') {
     return 'empty';
   }
-  // Earlier versions wrote no header.
-  if (start.startsWith(exportHeaders.yaml) || (format !== 'map' && start.startsWith('---\nkey: '))) {
+  if (start.startsWith(exportHeaders.yaml)) {
     return 'yamlExport';
   }
   if (start.startsWith(exportHeaders.script)) {

@@ -100,7 +100,6 @@ describe('the reader of keys in files', () => {
     ['/a: 1\n/b:\n  c: 2\n', 'dump.invalid yaml nested 2'],
     ['/a: 1\n/b: !!binary MQ==\n', 'dump.invalid yaml notString 2'],
     ['/a: 1\n---\n/b: 2\n', 'dump.invalid yaml severalMaps 2'],
-    ['---\nkey: /a\nvalue: x\n', 'dump.unsupported yamlExport'],
     ['# A comment\n---\napiVersion: v1\nkind: Pod\n', 'dump.unsupported objects'],
     ['/a\n1\n', 'dump.unsupported text'],
     [' \n', 'dump.unsupported empty'],
