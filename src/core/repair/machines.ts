@@ -1,8 +1,4 @@
-/**
- * The machines of a cluster, as a repair sees them.
- *
- * A machine that was named for a repair. Nothing here changes it.
- */
+/** The machines that were named for a repair, as the repair sees them. Nothing here changes a machine. */
 import { X509Certificate } from 'node:crypto';
 import { type Diagnosis, listProfiles } from '../diagnosis/diagnose';
 import type { KnownMember } from '../diagnosis/knownMember';

@@ -16,7 +16,7 @@ import type { Peer } from '../nodes/nodeSetup';
 import type { CertificateRole } from '../nodes/nodeStep';
 import { addressOf, hostOfUrl } from '../nodes/urlParts';
 import type { EarlierRepair } from './earlierRepair';
-import { findEarlierRepair, parseJournal, type RepairJournal } from './internal/repairJournal';
+import { findEarlierRepair, findJournalWriter, parseJournal, type RepairJournal } from './internal/repairJournal';
 import type { Machine } from './machines';
 import type { ObservedCluster, ObservedMember, ObservedNode } from './observedCluster';
 import { findRestoredRevision } from './repairPlan';
@@ -179,7 +179,8 @@ function findDoubt(
     return refuseRepair('twins', ...listHostsOfMachines(twins));
   }
   const unreadable = machines.filter(({ node, profile }) => profile.journal && !journals.has(node.host));
-  return unreadable.length > 0 ? refuseRepair('journal', ...listHostsOfMachines(unreadable)) : undefined;
+  const [subject = ''] = unreadable.flatMap(({ profile }) => findJournalWriter(profile.journal?.content ?? '') ?? []);
+  return unreadable.length > 0 ? { reason: 'journal', names: listHostsOfMachines(unreadable), subject } : undefined;
 }
 
 /** Nobody has agreed to lose the writes that came after a restore had stopped the members. */

@@ -34,7 +34,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core/inspection': [...judges, 'src/core/encryption', 'src/core/health'],
   'src/core/operations': [...judges, 'src/core/nodes', 'src/core/encryption', 'src/core/health'],
   'src/core/diagnosis': [...judges, 'src/core/health', 'src/core/nodes', 'src/core/operations'],
-  'src/core/repair': [...judges, 'src/core/health', 'src/core/nodes', 'src/core/diagnosis'],
+  'src/core/repair': [...judges, 'src/core/health', 'src/core/nodes', 'src/core/diagnosis', 'package.json'],
   // Only index.ts, the public API, is here.
   'src/core': ['src/core'],
   'src/report': ['src/core'],

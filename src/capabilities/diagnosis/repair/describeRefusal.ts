@@ -248,7 +248,9 @@ export function describeRefusal(
     case 'journal':
       return [
         l10n.t('The journal of an earlier repair on {0} cannot be read', names),
-        l10n.t('Use the version of etcdscope that wrote it, or give that repair up.'),
+        subject === ''
+          ? l10n.t('Use the version of etcdscope that wrote it, or give that repair up.')
+          : l10n.t('Use the version of etcdscope that wrote it, {0}, or give that repair up.', subject),
       ];
     case 'otherNodes':
       return [

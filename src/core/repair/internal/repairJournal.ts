@@ -1,10 +1,13 @@
 /**
  * The journal of a repair, on each of its nodes: a line with the host under which the plan knows this node, a line with
- * the plan, and a line for each mark.
+ * the plan, and a line for each mark. The second line also has `version` and `writtenBy`, the release of etcdscope.
+ * Every later format must keep these two fields there, so that each release can say which one it requires.
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { version as release } from '#package.json';
 import { count, flag, list, oneOf, optional, record, text } from '../../base/shape';
+import { isLaterVersion, storedFormats } from '../../base/storedFormats';
 import { distributions } from '../../nodes/distributions';
 import { systems } from '../../nodes/nodeSetup';
 import { canCarryOutRepair, type EarlierRepair } from '../earlierRepair';
@@ -47,7 +50,8 @@ const planShape = record({
 });
 
 export function formatJournal(host: string, plan: RepairPlan): string {
-  const json = JSON.stringify(plan, (_, value) => (typeof value === 'bigint' ? String(value) : value));
+  const stored = { version: storedFormats.repairJournal.version, writtenBy: release, ...plan };
+  const json = JSON.stringify(stored, (_, value) => (typeof value === 'bigint' ? String(value) : value));
   return `${host}
 ${json}
 `;
@@ -57,12 +61,20 @@ ${json}
 export function parseJournal(content: string): RepairJournal | undefined {
   const [host = '', json = '', ...marks] = content.trimEnd().split('\n');
   try {
-    const plan: RepairPlan = JSON.parse(json, (name, value) => (name === 'minRevision' ? BigInt(value) : value));
-    return planShape(plan) && canCarryOutRepair(plan) ? { host, plan, marks } : undefined;
+    const stored = JSON.parse(json, (name, value) => (name === 'minRevision' ? BigInt(value) : value));
+    const { version, writtenBy: _, ...fields } = stored;
+    const plan: RepairPlan = fields;
+    const isKnown = !isLaterVersion('repairJournal', { version }) && planShape(plan);
+    return isKnown && canCarryOutRepair(plan) ? { host, plan, marks } : undefined;
   } catch {
     // A driver throws for a step with the wrong fields.
     return undefined;
   }
+}
+
+/** Returns the release of etcdscope that wrote a journal, also if the journal is cut off, or of a later format. */
+export function findJournalWriter(content: string): string | undefined {
+  return /"writtenBy":"(\d[\w.+-]{0,40})"/.exec(content)?.[1];
 }
 
 /** Returns the newest repair that has changed anything. @param journals By the hosts that they were read from. */
