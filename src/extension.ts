@@ -19,6 +19,7 @@ import { register as registerSearch } from '#vscode/search/register';
 import { createAtRestValues } from '#vscode/shared/atRest/createAtRestValues';
 import { onFirstUse } from '#vscode/shared/commandRegistry';
 import { createConnections } from '#vscode/shared/connections/createConnections';
+import { EditorStorage } from '#vscode/shared/editorStorage';
 import { Log } from '#vscode/shared/log';
 import { restoreTabs } from '#vscode/shared/panels/registerTabs';
 import { Selection } from '#vscode/shared/selection';
@@ -42,25 +43,27 @@ export function activate(context: vscode.ExtensionContext): void {
   const own = <T extends Disposable>(item: T): T => disposables.add(item);
 
   const log = own(new Log());
-  const connectionServices = own(createConnections(log, context));
+  const storage = new EditorStorage(context);
+  const connectionServices = own(createConnections(log, storage, context));
   const { connections, openSnapshots } = connectionServices;
   const keyChanges = own(createKeyChanges());
   const atRest = own(createAtRestValues({ connections, log }));
   own(registerMissingDocuments());
-  const { globalState: memory, globalStorageUri: storageUri } = context;
+  const { globalStorageUri: storageUri } = context;
   const later = import('#vscode/shared/afterActivation');
   const recentWrites = later.then(part => new part.RecentWrites());
-  const journal = later.then(part => own(new part.Journal(connections, memory)));
+  const journal = later.then(part => own(new part.Journal(connections, storage)));
   const selection = new Selection();
   const facts = own(
     onFirstUse(async () => {
       const { WindowFacts } = await import('#vscode/shared/facts/windowFacts');
-      return new WindowFacts({ connections, selection, log }, memory);
+      return new WindowFacts({ connections, selection, log }, storage);
     }),
   );
   const services: Services = {
     extensionUri: context.extensionUri,
     log,
+    storage,
     connections,
     facts: facts.get,
     journal: () => journal,
@@ -70,16 +73,16 @@ export function activate(context: vscode.ExtensionContext): void {
     selection,
   };
 
-  own(registerConnections({ ...connectionServices, ...services, memory }));
-  own(registerBrowse(services, context.workspaceState));
-  own(registerValues({ ...services, memory, workspaceMemory: context.workspaceState }));
+  own(registerConnections({ ...connectionServices, ...services }));
+  own(registerBrowse(services));
+  own(registerValues(services));
   own(registerTasks(services, context.extension.packageJSON.contributes.commands));
   own(registerKeys(services));
   own(registerSearch(services));
-  own(registerEncryption(services, memory));
+  own(registerEncryption(services));
   own(registerHistory(services));
   own(registerWatch(services));
-  own(registerBackups({ ...connectionServices, ...services, openSnapshots, memory, storageUri }));
+  own(registerBackups({ ...connectionServices, ...services, openSnapshots, storageUri }));
   own(registerRecovery(services));
   own(registerExport(services));
   own(registerDiagnosis(services));

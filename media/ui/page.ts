@@ -44,7 +44,7 @@ export function openPage<C extends Contract, S>(options: PageOptions<C, S>): Pag
   const layouts: Readonly<Record<string, unknown>> = earlier?.layouts ?? {};
   let layout = layouts[page ?? ''];
   let kept = earlier?.page === page ? earlier?.kept : undefined;
-  const save = () => api.setState({ page, layouts: { ...layouts, [page ?? '']: layout }, kept });
+  const save = () => api.setState({ ...earlier, page, layouts: { ...layouts, [page ?? '']: layout }, kept });
   if (navigation) {
     const bar = navigationBar(navigation, {
       open: name => api.postMessage({ type: 'navigate', page: name }),

@@ -94,11 +94,5 @@ export const settings = {
   healthThresholds: 'health.thresholds',
 } as const;
 
-/** Names of the data that VS Code stores for the extension between windows. */
-export const memoryKeys = {
-  keyRollouts: 'keyRollouts',
-  keyRolloutFiles: 'keyRolloutFiles',
-} as const;
-
 /** The names under which the samples are opened. */
 export const sampleFiles = { cluster: 'sample-cluster.db.gz', incident: 'sample-incident.tar.gz' };

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { extensionId } from '#manifest/ids';
+import { editorStorage } from '#test/support/memoryStorage';
 import { connectedTo, sourceOver } from '#test/support/sources';
 import { createAtRestValues } from '#vscode/shared/atRest/createAtRestValues';
 import type { Connection, Connections } from '#vscode/shared/connections/connection';
@@ -47,9 +48,10 @@ export function servicesOver(
   return {
     extensionUri: extension.extensionUri,
     log,
+    storage: editorStorage(),
     connections,
     facts: () => Promise.reject(new Error('A test creates its own store, and disposes of it.')),
-    journal: async () => new Journal(connections, { get: () => undefined, update: async () => undefined }),
+    journal: async () => new Journal(connections, editorStorage()),
     keyChanges: createKeyChanges(),
     atRest: createAtRestValues({ connections, log }),
     recentWrites: async () => recentWrites,

@@ -1,3 +1,5 @@
+import { EditorStorage } from '#vscode/shared/editorStorage';
+
 /**
  * Stands in for what VS Code stores for an extension: its memory, which holds whatever JSON can say, or its secrets.
  */
@@ -22,4 +24,9 @@ export function memoryStorage() {
       stored.delete(name);
     },
   };
+}
+
+/** Returns the storage of a window. Two windows can share a state, and secrets. */
+export function editorStorage(state = memoryStorage(), secrets = memoryStorage()): EditorStorage {
+  return new EditorStorage({ globalState: state, workspaceState: state, secrets });
 }

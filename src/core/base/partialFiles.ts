@@ -1,21 +1,21 @@
 /**
- * Writes a file under a temporary name first, so that nobody ever sees half of it.
- *
- * Files and folders that get their names when they are complete. Until then they can contain Secrets, so they must not
- * stay behind, however the process ends.
+ * Writes files and folders under temporary names first, so that nobody ever sees half of one. Until they are complete
+ * they can contain Secrets, so they must not stay behind, however the process ends.
  */
 import { randomUUID } from 'node:crypto';
 import { lstat, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { isRecord } from './collections';
 import { isOpenedOutput } from './protectedOutputs';
 import { createPrivateFile, removeAtExit } from './regularFile';
+import { anyText, count, list as listOf, record } from './shape';
 import type { Note } from './workNotes';
 import { leftNotes, sharedFolder, writeNote } from './workNotes';
 
 /** What {@link partialPath} adds to a name, and what is deleted later has. No other program uses such names. */
 const ending = /\.[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\.part(\.gz)?$/;
+
+const partialNote = record({ at: count, paths: listOf(anyText, Number.POSITIVE_INFINITY) });
 
 /** Milliseconds after which a file that cannot be deleted is given up. */
 const maxNoteAge = 90 * 24 * 60 * 60 * 1000;
@@ -57,16 +57,15 @@ export async function removePartialFilesAtExit(
  */
 export async function removeLeftPartialFiles(list = sharedFolder('partial')): Promise<readonly string[]> {
   const unwritten = new Set<string>();
-  for await (const { content, take } of leftNotes(list)) {
+  for await (const { content, take } of leftNotes('partial', partialNote, list)) {
     // Several windows can start at once, and only one is to report it.
     const note = await take();
     if (!note) {
       continue;
     }
-    const { at = 0, paths = [] } = isRecord(content) ? content : {};
     let isDone = true;
-    for (const path of Array.isArray(paths) ? paths : []) {
-      if (typeof path !== 'string' || !isAbsolute(path) || !ending.test(path)) {
+    for (const path of content.paths) {
+      if (!isAbsolute(path) || !ending.test(path)) {
         continue;
       }
       try {
@@ -74,7 +73,7 @@ export async function removeLeftPartialFiles(list = sharedFolder('partial')): Pr
         if ((await readdir(dirname(path))).includes(basename(path))) {
           await rm(path, { recursive: true });
           unwritten.add(target);
-        } else if (!(await isWrittenSince(target, Number(at)))) {
+        } else if (!(await isWrittenSince(target, content.at))) {
           unwritten.add(target);
         }
       } catch {
@@ -82,7 +81,7 @@ export async function removeLeftPartialFiles(list = sharedFolder('partial')): Pr
         isDone = false;
       }
     }
-    if (isDone || Date.now() - Number(at) > maxNoteAge) {
+    if (isDone || Date.now() - content.at > maxNoteAge) {
       await note.remove();
     }
   }

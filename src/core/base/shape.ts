@@ -4,7 +4,11 @@
  */
 
 /** Returns true if a value has the shape. {@link ShapeType} derives the type from this type guard. */
-export type Shape<T> = (value: unknown) => value is T;
+export interface Shape<T> {
+  (value: unknown): value is T;
+  /** Only for a {@link record}. */
+  readonly fieldNames?: readonly string[];
+}
 
 /** The type of the values that have a shape. */
 export type ShapeType<S> = S extends Shape<infer T> ? T : never;
@@ -32,6 +36,8 @@ export function text(max = maxCharacters): Shape<string> {
   return (value): value is string => typeof value === 'string' && value.length <= max;
 }
 
+export const anyText: Shape<string> = (value): value is string => typeof value === 'string';
+
 export const flag: Shape<boolean> = (value): value is boolean => typeof value === 'boolean';
 
 /** For data that is checked later. */
@@ -58,11 +64,12 @@ export function optional<T>(shape: Shape<T>): OptionalShape<T> {
 /** An object with these fields. Additional fields are accepted, because they are never read. */
 export function record<const F extends Fields>(fields: F): Shape<RecordType<F>> {
   const entries = Object.entries(fields);
-  return (value): value is RecordType<F> =>
+  const isValid = (value: unknown): value is RecordType<F> =>
     typeof value === 'object' &&
     value !== null &&
     entries.every(([name, shape]) => {
       const field: unknown = (value as Readonly<Record<string, unknown>>)[name];
       return typeof shape === 'function' ? shape(field) : field === undefined || shape.optional(field);
     });
+  return Object.assign(isValid, { fieldNames: Object.keys(fields) });
 }

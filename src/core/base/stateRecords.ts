@@ -5,10 +5,11 @@
 import { createHash } from 'node:crypto';
 import { rename, rm, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { dirname, isAbsolute, join } from 'node:path';
+import { basename, dirname, isAbsolute, join } from 'node:path';
 import { isRecord } from './collections';
 import { partialPath } from './partialFiles';
 import { statRegularFile } from './regularFile';
+import { type FormatName, isLaterVersion, storedFormats } from './storedFormats';
 import { readNoteContent, writeNoteContent } from './workNotes';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -18,8 +19,6 @@ export interface StateRecord {
   readonly state: 'missing' | 'corrupted' | 'current' | 'newer';
   readonly fields: Fields;
 }
-
-const version = 1;
 
 /** The records that could not be written, by their paths. They last until this process ends. */
 const unwritten = new Map<string, Fields>();
@@ -31,9 +30,11 @@ export function stateFolder(): string {
 }
 
 /** @param key Any JSON value that identifies the record among those of its kind. */
-export function recordPath(kind: string, key: unknown): string {
+export function recordPath(kind: FormatName<'state'>, key: unknown): string {
   return join(stateFolder(), kind, `${createHash('sha256').update(JSON.stringify(key)).digest('hex')}.json`);
 }
+
+const kindOf = (path: string) => basename(dirname(path)) as FormatName<'state'>;
 
 /** Returns the record in a file, without what this process could not write to it. Never rejects. */
 export async function readStoredRecord(path: string): Promise<StateRecord> {
@@ -41,10 +42,10 @@ export async function readStoredRecord(path: string): Promise<StateRecord> {
     return { state: 'missing', fields: {} };
   }
   const fields = await readNoteContent(path);
-  if (!isRecord(fields) || typeof fields.version !== 'number' || fields.version < version) {
+  if (!isRecord(fields) || typeof fields.version !== 'number' || fields.version < 1) {
     return { state: 'corrupted', fields: {} };
   }
-  return { state: fields.version > version ? 'newer' : 'current', fields };
+  return { state: isLaterVersion(kindOf(path), fields) ? 'newer' : 'current', fields };
 }
 
 /** Returns what this process has last written to a record, even if that has failed. Never rejects. */
@@ -59,7 +60,7 @@ export async function readRecord(path: string): Promise<StateRecord> {
  */
 export async function updateRecord(path: string, changed: Fields): Promise<boolean> {
   const stored = await readStoredRecord(path);
-  const fields = { ...stored.fields, ...changed, version };
+  const fields = { ...stored.fields, ...changed, version: storedFormats[kindOf(path)].version };
   const isWritten = stored.state !== 'newer' && (await mayWrite(path)) && (await replaceRecord(path, fields));
   if (isWritten) {
     unwritten.delete(path);

@@ -2,12 +2,14 @@
  * Small private files about work in progress, in folders that all processes of the user share. The notes of a killed
  * process stay, and the next one learns from them what is left to clean up or to finish.
  */
-import { mkdir, rename, rm } from 'node:fs/promises';
+import { mkdir, rename, rm, stat } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isRecord } from './collections';
 import { findLeftPaths, ownPath } from './ownFolders';
 import { createPrivateFile, readRegularFile, syncFolder } from './regularFile';
+import type { Shape } from './shape';
+import { type FormatName, isLaterVersion } from './storedFormats';
 
 export interface Note {
   /** Never rejects: the work that the note was about is done, and its result matters more. */
@@ -15,9 +17,8 @@ export interface Note {
 }
 
 /** A note of a process that has ended. */
-export interface LeftNote extends Note {
-  /** Undefined if the file is not readable. */
-  readonly content: unknown;
+export interface LeftNote<T> extends Note {
+  readonly content: T;
   /** Makes it a note of this process. Returns undefined if a different process was faster. */
   take(): Promise<Note | undefined>;
 }
@@ -26,7 +27,7 @@ export interface LeftNote extends Note {
 const maxBytes = 4 * 1024 * 1024;
 
 /** Returns a folder in the home folder, because other users can write to the temporary one. */
-export function sharedFolder(name: string): string {
+export function sharedFolder(name: FormatName<'cache'>): string {
   try {
     return join(homedir(), '.cache', 'etcdscope', name);
   } catch {
@@ -67,8 +68,12 @@ export async function readNoteContent(path: string): Promise<unknown> {
   }
 }
 
-/** Yields the notes in a folder whose processes have ended. */
-export async function* leftNotes(folder: string): AsyncGenerator<LeftNote, void, undefined> {
+/** Yields the notes whose processes have ended. Those of an unknown shape or version stay for a different release. */
+export async function* leftNotes<T>(
+  name: FormatName<'cache'>,
+  shape: Shape<T>,
+  folder: string,
+): AsyncGenerator<LeftNote<T>, void, undefined> {
   for (const path of await findLeftPaths(folder)) {
     const take = async () => {
       const own = await ownPath(folder);
@@ -77,7 +82,13 @@ export async function* leftNotes(folder: string): AsyncGenerator<LeftNote, void,
         () => undefined,
       );
     };
-    yield { content: await readNoteContent(path), take, ...noteAt(path) };
+    const content = await readNoteContent(path);
+    if (shape(content) && !isLaterVersion(name, content)) {
+      yield { content, take, ...noteAt(path) };
+    } else if ((await stat(path).catch(() => undefined))?.size === 0) {
+      // A full disk leaves empty notes.
+      await noteAt(path).remove();
+    }
   }
 }
 

@@ -3,6 +3,7 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { count, record, text } from '../base/shape';
+import { isLaterVersion } from '../base/storedFormats';
 import { readNoteContent, sharedFolder } from '../base/workNotes';
 
 /** The progress of a guided operation. `steps` is the number of all its steps. */
@@ -18,7 +19,10 @@ export interface StoredEntry extends JournalEntry {
   readonly run: string;
 }
 
-/** Milliseconds without a sign of life after which a run has ended, with its window or its machine. */
+/**
+ * Milliseconds without a sign of life after which a run has ended, with its window or its machine. A process id would
+ * not do for this lock: it says nothing about a different machine with the same home folder, and it can be reused.
+ */
 const silence = 30_000;
 
 /**
@@ -47,5 +51,5 @@ const isEntry = record({ run: text(), startedAt: count, steps: count, done: coun
 
 export async function readJournal(path: string): Promise<StoredEntry | undefined> {
   const entry = await readNoteContent(path);
-  return isEntry(entry) && entry.startedAt <= Date.now() ? entry : undefined;
+  return isEntry(entry) && !isLaterVersion('operations', entry) && entry.startedAt <= Date.now() ? entry : undefined;
 }

@@ -1,9 +1,13 @@
-/** What is recorded about a change, so that it can be finished or undone. */
+/**
+ * Finds the changes of many keys that were interrupted, so that they can be finished or undone. A note exists while the
+ * keys are written, and stays if the process is killed. It contains keys and revisions, never values.
+ */
 
 import type { BatchLimits } from '../base/collections';
-import { batchesOf, isRecord } from '../base/collections';
+import { batchesOf } from '../base/collections';
 import { nextKey, prefixRange } from '../base/keyRange';
 import type { KeyValue } from '../base/keyValue';
+import { anyText, count, record, type Shape } from '../base/shape';
 import type { Note } from '../base/workNotes';
 import { leftNotes, sharedFolder, writeNote } from '../base/workNotes';
 import type { EtcdReader } from '../etcd/etcdReader';
@@ -20,9 +24,6 @@ export interface MoveRequest {
   /** True to leave the keys where they are, and create copies. */
   readonly isCopy: boolean;
 }
-
-// Says which changes of many keys were interrupted: a note exists while they are written, and stays if the process is
-// killed. It contains keys and revisions, never values.
 
 type KeyState = Pick<KeyValue, 'key' | 'modRevision'>;
 
@@ -50,6 +51,9 @@ export interface InterruptedChange extends JournaledChange {
   /** The number of all keys. Of many, {@link keys} are the first ones, which are also written first. */
   readonly count: number;
 }
+
+const mark = record({ revision: (value): value is bigint => typeof value === 'bigint' });
+const changeNote = record({ connectionId: anyText, task: anyText, startedAt: count, history: mark });
 
 /** The keys that a note names. Each needs about 60 bytes besides its name. */
 const noted: BatchLimits<KeyState> = { maxItems: 20_000, maxSize: 1024 * 1024, sizeOf: ({ key }) => key.length };
@@ -93,8 +97,8 @@ export async function* interruptedChanges(
   folder = sharedFolder('changes'),
 ): AsyncGenerator<InterruptedChange & Note, void, undefined> {
   let waiting = 0;
-  for await (const { content, take, remove } of leftNotes(folder)) {
-    if (!isChange(content) || ++waiting > maxWaiting) {
+  for await (const { content, take, remove } of leftNotes('changes', changeNote as Shape<InterruptedChange>, folder)) {
+    if (++waiting > maxWaiting) {
       await remove();
     } else if (content.history.clusterId === store.history.known?.clusterId && isConcerned(content)) {
       const key = content.createsBelow ?? content.keys?.[0]?.key ?? Uint8Array.of(0);
@@ -108,18 +112,6 @@ export async function* interruptedChanges(
       }
     }
   }
-}
-
-/** A private file can be of a different version, or incomplete. */
-function isChange(content: unknown): content is InterruptedChange {
-  return (
-    isRecord(content) &&
-    typeof content.connectionId === 'string' &&
-    typeof content.task === 'string' &&
-    typeof content.startedAt === 'number' &&
-    isRecord(content.history) &&
-    typeof content.history.revision === 'bigint'
-  );
 }
 
 /** The number of keys that are read at once below a prefix, and the maximum number of such pages. */

@@ -24,6 +24,7 @@ export interface ConfigurationProblem {
   readonly name?: string;
   readonly kind:
     | EndpointProblem
+    | 'laterVersion'
     | 'notAList'
     | 'notAnObject'
     | 'notAText'

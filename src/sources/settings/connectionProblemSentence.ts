@@ -23,6 +23,7 @@ function fieldOf(path: string): string {
 }
 
 const problemTexts: Readonly<Record<ConfigurationProblem['kind'], (place: string) => string>> = {
+  laterVersion: place => l10n.t('{0} is from a later version of etcdscope. Update etcdscope.', place),
   notAList: place => l10n.t('{0} must be a list.', place),
   notAnObject: place => l10n.t('{0} must be an object in braces.', place),
   notAText: place => l10n.t('{0} must be a string in quotes.', place),

@@ -1,4 +1,6 @@
 /** Exports and imports connections as a file, for a colleague or a different machine. An imported file is untrusted. */
+import { EtcdscopeError } from '#core/base/errors';
+import { isLaterVersion } from '#core/base/storedFormats';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 import { parseSettingsText } from './parseSettingsText';
@@ -46,10 +48,15 @@ export function connectionsFileText(connections: readonly (SharedConnection | Co
 /**
  * Returns what a file would add. An import never changes an existing connection. Returns undefined if the text is not
  * such a file, or has too many entries.
+ * @throws EtcdscopeError `configuration.invalid` with the reason `laterVersion`.
  */
 export function planImport(text: string, existing: readonly ConnectionConfiguration[]): ConnectionImport | undefined {
   // People also copy the setting from their settings.json.
-  const entries = parseSettingsText(text)?.[setting];
+  const content = parseSettingsText(text);
+  const entries = content?.[setting];
+  if (isLaterVersion('connectionsFile', content) || isLaterVersion('connections', entries)) {
+    throw new EtcdscopeError('configuration.invalid', { reason: 'laterVersion' });
+  }
   if (!Array.isArray(entries) || entries.length > maxImported) {
     return undefined;
   }

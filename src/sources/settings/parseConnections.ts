@@ -1,4 +1,5 @@
 import { isRecord } from '#core/base/collections';
+import { isLaterVersion } from '#core/base/storedFormats';
 import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 
@@ -24,7 +25,8 @@ const maxIdLength = 63;
 export function parseConnections(setting: unknown): ParsedConnections {
   const list = setting ?? [];
   if (!Array.isArray(list)) {
-    const problem: ConfigurationProblem = { path: root, kind: 'notAList', isIgnored: true };
+    const kind = isLaterVersion('connections', list) ? 'laterVersion' : 'notAList';
+    const problem: ConfigurationProblem = { path: root, kind, isIgnored: true };
     // It can be a single entry, or entries by their names.
     const meant = parseConnections(isRecord(setting) ? [setting, ...Object.values(setting)] : []);
     return {

@@ -2,9 +2,10 @@ import { homedir } from 'node:os';
 import { basename, dirname, sep } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type SnapshotEntry, snapshotEntries } from '../shared/connections/snapshot/snapshotList';
+import { type SnapshotEntry, storedSnapshots } from '../shared/connections/snapshot/snapshotList';
 import { acceptedItem, createQuickPick, separator } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';
+import type { EditorStorage } from '../shared/editorStorage';
 
 interface FileItem extends vscode.QuickPickItem {
   /** Undefined for the item that opens the file dialog. */
@@ -12,11 +13,11 @@ interface FileItem extends vscode.QuickPickItem {
 }
 
 /** Offers recently opened files, and a dialog for any other file. Returns undefined if the user cancels. */
-export async function chooseFile(memory: vscode.Memento): Promise<vscode.Uri | undefined> {
-  if (recentSnapshots(memory).length === 0) {
+export async function chooseFile(storage: EditorStorage): Promise<vscode.Uri | undefined> {
+  if (recentIn(storage).read().length === 0) {
     return askForFile();
   }
-  const item = await pickRecent(memory);
+  const item = await pickRecent(storage);
   return item?.entry ? vscode.Uri.file(item.entry.path) : item && askForFile();
 }
 
@@ -31,22 +32,24 @@ async function askForFile(): Promise<vscode.Uri | undefined> {
   return file;
 }
 
-function pickRecent(memory: vscode.Memento): Promise<FileItem | undefined> {
+function pickRecent(storage: EditorStorage): Promise<FileItem | undefined> {
   const pick = createQuickPick<FileItem>();
   const forget: vscode.QuickInputButton = {
     iconPath: new vscode.ThemeIcon('close'),
     tooltip: l10n.t('Remove from This List'),
   };
   const show = () => {
-    const recent = recentSnapshots(memory).map(
-      (entry): FileItem => ({
-        label: basename(entry.path),
-        description: shortPath(dirname(entry.path)),
-        iconPath: new vscode.ThemeIcon('archive'),
-        buttons: [forget],
-        entry,
-      }),
-    );
+    const recent = recentIn(storage)
+      .read()
+      .map(
+        (entry): FileItem => ({
+          label: basename(entry.path),
+          description: shortPath(dirname(entry.path)),
+          iconPath: new vscode.ThemeIcon('archive'),
+          buttons: [forget],
+          entry,
+        }),
+      );
     pick.items = [
       { label: l10n.t('Choose a File…'), iconPath: new vscode.ThemeIcon('folder-opened'), alwaysShow: true },
       separator(l10n.t('recently opened')),
@@ -60,7 +63,8 @@ function pickRecent(memory: vscode.Memento): Promise<FileItem | undefined> {
   pick.matchOnDescription = true;
   show();
   pick.onDidTriggerItemButton(async ({ item }) => {
-    await forgetSnapshot(memory, item.entry?.id ?? '');
+    const recent = recentIn(storage);
+    await recent.write(recent.read().filter(({ id }) => id !== item.entry?.id));
     show();
   });
   return acceptedItem(pick);
@@ -72,22 +76,13 @@ function shortPath(path: string): string {
   return path === home || path.startsWith(home + sep) ? `~${path.slice(home.length)}` : path;
 }
 
-const memoryKey = 'recentSnapshots';
-
 /** The maximum number of recent files. */
 const maxRecent = 10;
 
-/** Returns the files that were opened successfully, the most recent first. */
-function recentSnapshots(memory: vscode.Memento): readonly SnapshotEntry[] {
-  return snapshotEntries(memory.get(memoryKey));
-}
+/** The files that were opened successfully, the most recent first. */
+const recentIn = (storage: EditorStorage) => storedSnapshots(storage, 'recentSnapshots');
 
-export async function rememberSnapshot(memory: vscode.Memento, entry: SnapshotEntry): Promise<void> {
-  const others = recentSnapshots(memory).filter(({ id }) => id !== entry.id);
-  await memory.update(memoryKey, [entry, ...others].slice(0, maxRecent));
-}
-
-async function forgetSnapshot(memory: vscode.Memento, id: string): Promise<void> {
-  const others = recentSnapshots(memory).filter(entry => entry.id !== id);
-  await memory.update(memoryKey, others);
+export async function rememberSnapshot(storage: EditorStorage, entry: SnapshotEntry): Promise<void> {
+  const recent = recentIn(storage);
+  await recent.write([entry, ...recent.read().filter(({ id }) => id !== entry.id)].slice(0, maxRecent));
 }

@@ -37,7 +37,7 @@ const maxFiles = 10;
  */
 export async function open(services: SnapshotServices, file: unknown, files: unknown): Promise<boolean> {
   const given = urisOf(file, files);
-  const chosen = given.length > 0 ? given : [await chooseFile(services.memory)].filter(uri => uri !== undefined);
+  const chosen = given.length > 0 ? given : [await chooseFile(services.storage)].filter(uri => uri !== undefined);
   if (chosen.length === 0) {
     return false;
   }
@@ -59,14 +59,14 @@ async function openOne(services: SnapshotServices, uri: vscode.Uri): Promise<boo
 
 /** @param mayRetry True to open the file as what it turns out to be: names say little about backups. */
 async function openAs(services: SnapshotServices, { path, isLog }: FileKind, mayRetry: boolean): Promise<boolean> {
-  const { connections, openSnapshots, memory } = services;
+  const { connections, openSnapshots, storage } = services;
   const names = connections.all.map(({ configuration }) => configuration.name);
   const entry = snapshotEntry(path, names, isLog ? logSources(services, path) : undefined);
   await openSnapshots.add(entry);
   services.selection.choose?.(entry.id);
   try {
     await connections.connect(entry.id);
-    await rememberSnapshot(memory, entry);
+    await rememberSnapshot(storage, entry);
     void reportDamage(services, entry.id, path);
     void offerLaterChanges(path).catch((error: unknown) => services.log.error('Finding incremental backups', error));
     const options = { preserveFocus: true, isLate: true };

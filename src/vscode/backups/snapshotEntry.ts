@@ -30,10 +30,9 @@ function nameOf(path: string, takenNames: readonly string[]): string {
   return isGeneral || takenNames.includes(name) ? `${basename(folder)}/${name}` : name;
 }
 
-/** The services for snapshots. `memory` stores the recently opened files of all windows. */
+/** The services for snapshots. */
 export type SnapshotServices = Services & {
   readonly openSnapshots: OpenSnapshots;
   readonly connectionSettings: ConnectionSettings;
-  readonly memory: vscode.Memento;
   readonly storageUri: vscode.Uri;
 };

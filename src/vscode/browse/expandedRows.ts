@@ -1,9 +1,9 @@
 import { LRUCache } from 'lru-cache';
-import type { Memory } from '../shared/services';
+import { anyText } from '#core/base/shape';
+import type { EditorStorage, Stored } from '../shared/editorStorage';
 import { nodeId, type PrefixNode, type TreeNode } from './treeNode';
 
 const maxExpanded = 200;
-const storageKey = 'keyspace.expandedRows';
 
 /**
  * The directories and namespaces that are expanded. VS Code forgets them with a reload of the window, and if their
@@ -13,11 +13,12 @@ export class ExpandedRows {
   private readonly ids = new LRUCache<string, true>({ max: maxExpanded });
   /** They are not saved. A favorite begins collapsed, because expanding it counts as opening it. */
   private readonly favorites = new WeakMap<TreeNode, boolean>();
+  private readonly stored: Stored<readonly string[]>;
 
-  constructor(private readonly memory: Memory) {
-    const saved = memory.get<unknown>(storageKey);
-    for (const id of Array.isArray(saved) ? saved : []) {
-      this.ids.set(String(id), true);
+  constructor(storage: EditorStorage) {
+    this.stored = storage.list('keyspace.expandedRows', anyText);
+    for (const id of this.stored.read()) {
+      this.ids.set(id, true);
     }
   }
 
@@ -38,7 +39,7 @@ export class ExpandedRows {
     } else {
       this.ids.delete(nodeId(node));
     }
-    void this.memory.update(storageKey, [...this.ids.rkeys()]);
+    void this.stored.write([...this.ids.rkeys()]);
   }
 
   /** Remembers a top row as expanded. It stands for a chain of directories, each of which can become a row. */

@@ -4,7 +4,7 @@ import { getOrCreate, presentItems } from '#core/base/collections';
 import { DisposableOwner } from '#core/base/disposable';
 import { isCluster } from '#report/connectionConfiguration';
 import { type Connection, etcdPrefixesOf } from '../shared/connections/connection';
-import type { Memory, Services } from '../shared/services';
+import type { Services } from '../shared/services';
 import type { AllClustersRow } from './allClustersItem';
 import { connectionItem } from './connectionItem';
 import type { ExpandedRows } from './expandedRows';
@@ -62,8 +62,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
 
   constructor(
     private readonly model: KeyspaceModel,
-    private readonly services: Pick<Services, 'connections' | 'log' | 'facts'>,
-    private readonly memory: Memory,
+    private readonly services: Pick<Services, 'connections' | 'log' | 'facts' | 'storage'>,
     private readonly plain: Pick<PlainKeyspaces, 'isPlain'>,
     private readonly view: ProvidedView,
   ) {
@@ -160,7 +159,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
       return rows;
     }
     const { Favorites, updateFavoriteRows } = await load();
-    return [...updateFavoriteRows(tree, new Favorites(this.memory)), ...rows];
+    return [...updateFavoriteRows(tree, new Favorites(this.services.storage)), ...rows];
   }
 
   /**
@@ -214,7 +213,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
       return connection ? connectionItem(node, connection) : new vscode.TreeItem(node.connectionId);
     }
     const rows = await load();
-    this.expandedRows ??= new rows.ExpandedRows(this.memory);
+    this.expandedRows ??= new rows.ExpandedRows(this.services.storage);
     this.decorations ??= this.disposables.add(new rows.RowDecorations());
     const traits = rows.findRowTraits(connection);
     const etcdPrefixes = etcdPrefixesOf(connections, node.connectionId);

@@ -9,7 +9,7 @@ import type { Connection } from '../shared/connections/connection';
 import { FollowedConnections } from '../shared/connections/followedConnections';
 import { connectOnStart } from '../shared/connections/resumeConnection';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
-import type { Memory, Services } from '../shared/services';
+import type { Services } from '../shared/services';
 import { showsRowDetails } from '../shared/settings';
 import { type ConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import type { KeyspaceModel } from './keyspaceModel';
@@ -109,7 +109,6 @@ export class KeyspaceView extends DisposableOwner {
   constructor(
     readonly model: KeyspaceModel,
     private readonly services: Services,
-    memory: Memory,
   ) {
     super();
     const { connections } = services;
@@ -124,7 +123,7 @@ export class KeyspaceView extends DisposableOwner {
       }),
     );
     this.provider = this.disposables.add(
-      new KeyspaceTreeProvider(model, services, memory, plain, {
+      new KeyspaceTreeProvider(model, services, plain, {
         isOpen: row => this.view.visible && !this.collapsed.has(row),
         countItem: () => this.view.countItem(),
         renewIfDue: () => this.runningReveals === 0 && this.view.renewIfDue(),

@@ -7,7 +7,7 @@ import { keyScheme, settings } from '#manifest/ids';
 import { handleForCaller, registerCommand } from '../shared/commandRegistry';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import { registerTabs } from '../shared/panels/registerTabs';
-import type { Memory, Services } from '../shared/services';
+import type { Services } from '../shared/services';
 import { delimiterOf, groupsByNamespace, onDidChangeSettings, pageSize } from '../shared/settings';
 import { selectedTarget } from '../shared/targets/commandTarget';
 import {
@@ -26,7 +26,7 @@ import { isParentNode, isTreeNode } from './treeNode';
 const load = () => import('.');
 
 /** Registers the keyspace view in the sidebar, and the commands that browse and find keys in it. */
-export function register(services: Services, memory: Memory): Disposable {
+export function register(services: Services): Disposable {
   const { atRest, connections, keyChanges, log } = services;
   const disposables = new DisposableStore();
   const model = disposables.add(
@@ -37,7 +37,7 @@ export function register(services: Services, memory: Memory): Disposable {
       isVisible: (): boolean => view.tree.visible,
     }),
   );
-  const view = disposables.add(new KeyspaceView(model, services, memory));
+  const view = disposables.add(new KeyspaceView(model, services));
   services.selection.targets = () => (view.tree.visible ? view.selection : []);
   services.selection.choose = connectionId => view.choose(connectionId);
   services.selection.focused = async () => (await load()).rowsInFocus(view);
@@ -47,7 +47,7 @@ export function register(services: Services, memory: Memory): Disposable {
   let favoriteActions: Promise<FavoriteActions> | undefined;
   const loadFavorites = () => {
     favoriteActions ??= import('./rows').then(rows =>
-      disposables.add(new rows.FavoriteActions(new rows.Favorites(memory), view, services)),
+      disposables.add(new rows.FavoriteActions(new rows.Favorites(services.storage), view, services)),
     );
     return favoriteActions;
   };
@@ -66,7 +66,7 @@ export function register(services: Services, memory: Memory): Disposable {
         services.selection.update(editor.document.uri.authority);
       }
     }),
-    registerTabs(services, 'table', async () => new (await load()).TableTabs(services, memory), {
+    registerTabs(services, 'table', async () => new (await load()).TableTabs(services), {
       openAsTable: async (tabs, row) => {
         await tabs.open(row);
         if (isPrefixTarget(row)) {
@@ -95,7 +95,7 @@ export function register(services: Services, memory: Memory): Disposable {
       disposables.delete(whenConnecting);
       Promise.all([import('./rows'), loadFavorites()]).then(
         ([{ keepTreesCurrent, Favorites }]) =>
-          disposables.add(keepTreesCurrent(view, { ...services, favorites: new Favorites(memory) })),
+          disposables.add(keepTreesCurrent(view, { ...services, favorites: new Favorites(services.storage) })),
         error => log.error('Keeping the tree current', error),
       );
     }),

@@ -6,6 +6,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isRecord } from '#core/base/collections';
+import { flag } from '#core/base/shape';
 import { commands } from '#manifest/commands';
 import { extensionId, keyScheme, views } from '#manifest/ids';
 import { isCluster } from '#report/connectionConfiguration';
@@ -26,9 +27,6 @@ import type { ConnectionFeatureServices } from './connectionServices';
 import { acceptedValue } from './stepSequence';
 import { testConnection } from './testConnection';
 
-/** Set in `memory` once the user has added a connection, and has seen its Overview. */
-const hasAddedKey = 'hasAddedConnection';
-
 /** @param given Can have the endpoints and the name of a member that another feature started. */
 export async function addConnection(services: ConnectionFeatureServices, given?: unknown): Promise<void> {
   const endpoints = isRecord(given) && Array.isArray(given.endpoints) ? given.endpoints.map(String) : [];
@@ -42,11 +40,12 @@ export async function addConnection(services: ConnectionFeatureServices, given?:
       testConnection(services, { id: services.connectionSettings.newId(tested.name), ...fieldsOf(tested) }),
   });
   if (draft !== undefined) {
-    const isFirst = !services.connections.all.some(isCluster) && !services.memory?.get(hasAddedKey);
+    const hasAdded = services.storage.value('hasAddedConnection', flag);
+    const isFirst = !services.connections.all.some(isCluster) && !hasAdded.read();
     const id = await services.connectionSettings.add(draft);
     services.selection.choose?.(id);
     if (isFirst) {
-      void services.memory?.update(hasAddedKey, true);
+      void hasAdded.write(true);
       // Before connecting, which can take long: by then, the user may have opened something else.
       await vscode.commands.executeCommand(commands.showOverview, { connectionId: id, isUnasked: true });
     }

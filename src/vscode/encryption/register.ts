@@ -11,16 +11,15 @@ const load = () => import('.');
 /**
  * Registers the audit of encryption at rest, the raw bytes of a key, and the creation and rollout of
  * EncryptionConfigurations.
- * @param memory Stores the rollouts for the next window.
  */
-export function register(services: Services, memory: vscode.Memento): Disposable {
+export function register(services: Services): Disposable {
   const createAudits = async () => {
     const [{ Audits }, facts] = await Promise.all([load(), services.facts()]);
     return new Audits(services, facts);
   };
   const createRollouts = async () => {
     const { KeyRollouts, RolloutMemory } = await load();
-    return new KeyRollouts(services, new RolloutMemory(memory));
+    return new KeyRollouts(services, new RolloutMemory(services.storage));
   };
   const audits = registerTabs(services, 'encryptionAudit', createAudits, {
     auditEncryption: (tabs, target) => tabs.audit(target),

@@ -1,6 +1,7 @@
 import type * as vscode from 'vscode';
 import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues';
 import type { Connections } from './connections/connection';
+import type { EditorStorage } from './editorStorage';
 import type { WindowFacts } from './facts/windowFacts';
 import type { Log } from './log';
 import type { Selection } from './selection';
@@ -12,6 +13,7 @@ import type { RecentWrites } from './writes/recentWrites';
 export interface Services {
   readonly extensionUri: vscode.Uri;
   readonly log: Log;
+  readonly storage: EditorStorage;
   readonly connections: Connections;
   /** What is known about each cluster, with the status bar entry. Loaded with the first connection. */
   readonly facts: () => Promise<WindowFacts>;
@@ -23,6 +25,3 @@ export interface Services {
   readonly recentWrites: () => Promise<RecentWrites>;
   readonly selection: Selection;
 }
-
-/** The storage of an extension that VS Code keeps across windows. */
-export type Memory = Pick<vscode.Memento, 'get' | 'update'>;

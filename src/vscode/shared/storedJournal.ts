@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type * as vscode from 'vscode';
-import { type JournalEntry, journalEntries, maxEntries, maxSentence } from '#capabilities/history/shared/journal';
+import { type JournalEntry, journalEntry, maxEntries, maxSentence } from '#capabilities/history/shared/journal';
 import { conditionSentences } from '#capabilities/history/shared/journalSentences';
 import { presentItems } from '#core/base/collections';
 import { DisposableOwner } from '#core/base/disposable';
@@ -9,8 +8,8 @@ import type { ClusterCondition } from '#core/health/clusterCondition';
 import { errorSummary } from '#report/errors/errorSentences';
 import type { Connection, Connections } from './connections/connection';
 import { wasAddressEdited } from './connections/connection';
+import type { EditorStorage, Stored } from './editorStorage';
 
-const memoryKey = 'journal';
 /** How long entries are kept, in milliseconds. */
 const maxAge = 30 * 86_400_000;
 
@@ -18,15 +17,17 @@ const maxAge = 30 * 86_400_000;
 export class Journal extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<string>());
   private readonly known = new Map<string, { readonly condition?: ClusterCondition; readonly generation: number }>();
+  private readonly stored: Stored<readonly JournalEntry[]>;
 
   /** Fires with the id of a connection. */
   readonly onDidChange = this.changes.event;
 
   constructor(
     connections: Pick<Connections, 'all' | 'onDidChangeCondition' | 'onDidChangeState'>,
-    private readonly memory: Pick<vscode.Memento, 'get' | 'update'>,
+    storage: EditorStorage,
   ) {
     super();
+    this.stored = storage.list('journal', journalEntry, ['connectionId', 'time', 'sentence']);
     this.disposables.add(connections.onDidChangeCondition(connection => this.observe(connection)));
     this.disposables.add(connections.onDidChangeState(connection => this.observe(connection)));
     for (const connection of connections.all) {
@@ -36,7 +37,8 @@ export class Journal extends DisposableOwner {
 
   /** Returns the entries of a connection, the oldest first. */
   entriesOf(connectionId: string): readonly JournalEntry[] {
-    return this.stored()
+    return this.stored
+      .read()
       .filter(entry => entry.connectionId === connectionId)
       .sort((a, b) => a.time - b.time);
   }
@@ -52,7 +54,7 @@ export class Journal extends DisposableOwner {
     const before = this.known.get(id);
     const condition = current ?? before?.condition;
     this.known.set(id, { condition, generation });
-    const last = () => this.stored().findLast(entry => entry.connectionId === id && entry.origin === 'seen');
+    const last = () => this.stored.read().findLast(entry => entry.connectionId === id && entry.origin === 'seen');
     const sentences = presentItems([
       generation > (before?.generation ?? 0) && describeNewGeneration(connection),
       state.kind === 'failed' && !file && l10n.t('Could not connect: {0}.', errorSummary(state.error)),
@@ -66,17 +68,11 @@ export class Journal extends DisposableOwner {
   }
 
   private add(connectionId: string, entry: Omit<JournalEntry, 'connectionId'>): void {
-    const kept = this.stored().filter(({ time }) => Date.now() - time < maxAge);
+    const kept = this.stored.read().filter(({ time }) => Date.now() - time < maxAge);
     const all = [...kept, { ...entry, connectionId, sentence: entry.sentence.slice(0, maxSentence) }];
     // A failure to save is ignored, because it must not stop the change that is being recorded.
-    this.memory.update(memoryKey, all.slice(-maxEntries)).then(undefined, () => undefined);
+    this.stored.write(all.slice(-maxEntries)).then(undefined, () => undefined);
     this.changes.fire(connectionId);
-  }
-
-  /** Reads the saved entries each time, because other windows also write them. */
-  private stored(): readonly JournalEntry[] {
-    const stored = this.memory.get<unknown>(memoryKey);
-    return journalEntries(stored) ? stored : [];
   }
 }
 

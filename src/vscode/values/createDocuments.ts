@@ -1,10 +1,11 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { flag } from '#core/base/shape';
 import { keyScheme, settings } from '#manifest/ids';
+import type { Services } from '../shared/services';
 import { onDidChangeSettings } from '../shared/settings';
 import { pendingKeys } from '../shared/values/pendingKeys';
 import { type Blame, createBlame } from './blame/createBlame';
-import type { DocumentServices } from './documentServices';
 import { DocumentStates } from './documentStates';
 import { assistEditing } from './editing/assistEditing';
 import { KeyFileSystem } from './fileSystem/keyFileSystem';
@@ -18,7 +19,6 @@ import { nameClusterOfTabs, showDocumentStatus } from './marks/documentStatus';
 import { followMessageTypes } from './marks/followMessageTypes';
 import { showLeaseStatus } from './marks/leaseStatus';
 import { markProtection } from './marks/protectionMarks';
-import { OnceNotice } from './onceNotice';
 import { onDidCloseEditors, openDocuments, trackDocumentStates } from './openDocuments';
 import { documentSymbols, setDocumentLanguages } from './opening/documentLanguage';
 import { loadDocument } from './opening/loadDocument';
@@ -52,16 +52,16 @@ const textSettings = [settings.kubernetesLanguage, settings.kubernetesHideManage
 
 /** @param changes Notifies VS Code of changed files. */
 export function createDocuments(
-  services: DocumentServices,
+  services: Services,
   changes: { fireChanges(changes: vscode.FileChangeEvent[]): void },
 ): Documents {
-  const { atRest, connections, log, memory, workspaceMemory } = services;
+  const { atRest, connections, log, storage } = services;
   const disposables = new DisposableStore();
   const bases = disposables.add(new DocumentStates());
   const problems = disposables.add(new EditProblems());
   const permissions = disposables.add(new EditPermissions(connections));
-  const notice = new OnceNotice(memory, 'knowsBackups');
-  const forms = new ObjectForms(disposables.add(new HiddenEdits(workspaceMemory, bases)).placeholderKey);
+  const notice = storage.value('knowsBackups', flag);
+  const forms = new ObjectForms(disposables.add(new HiddenEdits(storage, bases)).placeholderKey);
   const reads = disposables.add(
     new PairedReads(uri => loadDocument(vscode.Uri.parse(uri, true), { connections, atRest, forms })),
   );
@@ -74,9 +74,9 @@ export function createDocuments(
       problems,
       reads,
       resumedEdits: disposables.add(
-        new ResumedEdits({ atRest, connections, forms, log }, bases, new SavedBases(workspaceMemory)),
+        new ResumedEdits({ atRest, connections, forms, log }, bases, new SavedBases(storage)),
       ),
-      saver: createSaver(services, memory),
+      saver: createSaver(services),
     }),
   );
 
@@ -122,6 +122,6 @@ export function createDocuments(
     warnAboutMissingObjects(services),
   );
   const blame = disposables.add(createBlame(services, bases));
-  const editing = { bases, fileSystem, notice, entryNotice: new OnceNotice(memory, 'knowsEntries'), permissions };
+  const editing = { bases, fileSystem, notice, entryNotice: storage.value('knowsEntries', flag), permissions };
   return { fileSystem, forms, editing, blame, dispose: () => disposables.dispose() };
 }

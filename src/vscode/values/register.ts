@@ -4,13 +4,13 @@ import { commands } from '#manifest/commands';
 import { keyScheme, rawBytesScheme } from '#manifest/ids';
 import { onFirstUse, registerCommand, registerCommands } from '../shared/commandRegistry';
 import { registerTabs } from '../shared/panels/registerTabs';
-import type { DocumentServices } from './documentServices';
+import type { Services } from '../shared/services';
 import { LazyFileSystem } from './fileSystem/lazyFileSystem';
 
 const load = () => import('.');
 
 /** Registers the file system and the commands for key documents. Everything else loads with the first document. */
-export function register(services: DocumentServices): Disposable {
+export function register(services: Services): Disposable {
   const documents = onFirstUse(async () => (await load()).createDocuments(services, files));
   const files: LazyFileSystem = new LazyFileSystem(async () => (await documents.get()).fileSystem);
 

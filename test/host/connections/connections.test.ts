@@ -4,7 +4,7 @@ import { commands } from '#manifest/commands';
 import { extensionId } from '#manifest/ids';
 import { freePorts, type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { assertIncludes, eventually } from '#test/support/eventually';
-import { memoryStorage } from '#test/support/memoryStorage';
+import { editorStorage } from '#test/support/memoryStorage';
 import { ConnectionSecrets } from '#vscode/shared/connections/connectionSecrets';
 import { offerToStore } from '#vscode/shared/connections/secretPrompts';
 import { answering, scriptDialogs } from '../scriptedDialogs';
@@ -103,7 +103,7 @@ describe('connections', () => {
   });
 
   it('offers to save a password until the user saves it or wants it never saved', async () => {
-    const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
+    const secrets = new ConnectionSecrets(editorStorage(), 'here');
     const store: ConnectionSecrets['store'] = (...secret) => secrets.store(...secret);
     const owner = { id: 'a', name: 'A', endpoints: etcd.endpoints, username: 'root' };
     let questions = 0;

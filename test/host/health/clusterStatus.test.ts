@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '#core/base/errors';
-import { memoryStorage } from '#test/support/memoryStorage';
+import { editorStorage } from '#test/support/memoryStorage';
 import type { Connection, Connections } from '#vscode/shared/connections/connection';
 import { ClusterStatus } from '#vscode/shared/facts/clusterStatus';
 import { FactStore } from '#vscode/shared/facts/factStore';
@@ -37,7 +37,7 @@ describe('the status bar', () => {
       onDidChangeCondition: changes.event,
     } as unknown as Connections;
     const selection = new Selection();
-    const facts = new FactStore(connections, memoryStorage());
+    const facts = new FactStore(connections, editorStorage());
     const status = new ClusterStatus({ connections, selection }, facts);
     const shown = () => [items[0]?.text, (items[0]?.backgroundColor as vscode.ThemeColor | undefined)?.id];
     try {

@@ -12,7 +12,7 @@ import { markdownOfReport } from '#report/writers/reportMarkdown';
 import { freePorts } from '#test/support/etcd/freePorts';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { assertSome, eventually } from '#test/support/eventually';
-import { memoryStorage } from '#test/support/memoryStorage';
+import { editorStorage } from '#test/support/memoryStorage';
 import { reportText } from '#test/unit/health/reportText';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from '#test/unit/health/samples';
 import { Health } from '#vscode/health/health';
@@ -30,7 +30,7 @@ const connectionId = 'examined';
 
 /** Health checks with a status bar entry of their own, which goes with them. */
 function healthOf(services: Services) {
-  const facts = new WindowFacts(services, memoryStorage());
+  const facts = new WindowFacts(services, editorStorage());
   const health = new Health(services, facts);
   const dispose = health.dispose.bind(health);
   return Object.assign(health, {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
 import { bytesFromText } from '#core/base/bytes';
+import { flag } from '#core/base/shape';
 import { decryptAtRest } from '#core/encryption/decryptAtRest';
 import { sealAtRest } from '#core/encryption/encryptAtRest';
 import { parseAtRest } from '#core/encryption/parseAtRest';
@@ -17,11 +18,11 @@ import { startDemoEtcd } from '#test/support/demo/demoEtcd';
 import type { RunningEtcd } from '#test/support/etcd/index';
 import { assertSome, eventually } from '#test/support/eventually';
 import { startKmsPlugin, type TestKmsPlugin } from '#test/support/kmsPlugin';
+import { editorStorage } from '#test/support/memoryStorage';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { backupsBeside } from '#test/support/vscode/backups';
 import { noUnixSockets, skipOnWindows } from '#test/support/windows';
-import { OnceNotice } from '#vscode/values/onceNotice';
 import { explainBackups } from '#vscode/values/saving/backupNotice';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { answering } from '../scriptedDialogs';
@@ -270,7 +271,7 @@ describe('documents of encrypted values', function () {
   // The last one, because the window itself explains backups only once, and an earlier test expects it.
   it('explain their backup with the first edit of a Secret that is not encrypted, not of a similar kind', async () => {
     await connect(undefined);
-    const notice = new OnceNotice(undefined, '');
+    const notice = editorStorage().value('knowsBackups', flag);
     const explaining = explainBackups(notice);
     try {
       for (const kind of ['SecretStore', 'Secret']) {
@@ -279,7 +280,7 @@ describe('documents of encrypted values', function () {
         const document = await openEditor(uriOf(key, connectionId));
         await type(document, `kind: ${kind}\nmetadata:\n  name: b\n`);
         await eventually('an unsaved change', () => document.isDirty);
-        assert.equal(notice.isNeeded, kind !== 'Secret');
+        assert.equal(!notice.read(), kind !== 'Secret');
       }
     } finally {
       explaining.dispose();

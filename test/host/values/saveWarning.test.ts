@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import { eventually } from '#test/support/eventually';
-import type { Memory } from '#vscode/shared/services';
+import { editorStorage } from '#test/support/memoryStorage';
 import { SaveWarning } from '#vscode/values/saving/saveWarning';
 import { answering } from '../scriptedDialogs';
 import {
@@ -56,12 +56,8 @@ describe('the warning before the first save on a connection', function () {
     }
   });
 
-  it('can be turned off permanently for one connection, where there is a memory', async function () {
-    const kept = new Map<string, unknown>();
-    const memory = {
-      get: (name: string) => kept.get(name),
-      update: async (name: string, value: unknown) => void kept.set(name, value),
-    } as Memory;
+  it('can be turned off permanently for one connection', async function () {
+    const memory = editorStorage();
     const target = (connectionId: string) => ({ connectionId, key: bytesFromText(key) });
     const inFirstWindow = new SaveWarning({ find: () => undefined }, memory);
     const never = 'Save and Always Allow for This Connection';
@@ -74,7 +70,7 @@ describe('the warning before the first save on a connection', function () {
   });
 
   it('shows once if several documents are saved at the same time', async function () {
-    const warning = new SaveWarning({ find: () => undefined }, undefined);
+    const warning = new SaveWarning({ find: () => undefined }, editorStorage());
     const ask = () => warning.ask({ connectionId: 'writable', key: bytesFromText(key) });
     const { dialogs } = await answering(this, ['Save and Allow in This Window'], () =>
       Promise.all([ask(), ask(), ask()]),

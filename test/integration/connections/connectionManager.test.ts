@@ -12,7 +12,7 @@ import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { createOpenConnection, type SecretRequest } from '#sources/openConnection';
 import type { SecretKind } from '#sources/openedConnection';
 import { freePorts, type RunningEtcd, startEtcd } from '#test/support/etcd/index';
-import { memoryStorage } from '#test/support/memoryStorage';
+import { editorStorage } from '#test/support/memoryStorage';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { ConnectionManager } from '#vscode/shared/connections/connectionManager';
 import { ConnectionSecrets } from '#vscode/shared/connections/connectionSecrets';
@@ -21,7 +21,7 @@ const key = bytesFromText('/a');
 
 /** A manager on the real client, with a user who answers prompts from a list. */
 function createManager(answers: readonly (string | undefined)[] = [], maySendPassword = true) {
-  const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
+  const secrets = new ConnectionSecrets(editorStorage(), 'here');
   const asked: SecretRequest[] = [];
   const proved: [SecretKind, string][] = [];
   const states: string[] = [];

@@ -8,7 +8,7 @@ import { ReadableKeyspace } from '#core/keyspace/readableKeyspace';
 import type { OpenedConnection } from '#sources/openedConnection';
 import { type RestorableEtcd, startRestorableEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
-import { memoryStorage } from '#test/support/memoryStorage';
+import { editorStorage, memoryStorage } from '#test/support/memoryStorage';
 import { sourceOver } from '#test/support/sources';
 import { keepClock } from '#vscode/shared/connections/savedClock';
 
@@ -36,7 +36,7 @@ describe('the times of revisions in a cluster without Kubernetes', function () {
   /** Connects as a window does, and waits until it knows what earlier ones have seen. */
   const connect = async (): Promise<EtcdStore> => {
     const store = await openEtcd({ endpoints: etcd.endpoints });
-    const opened = keepClock(memory, 'a', { source: sourceOver(store), close: () => store.close() });
+    const opened = keepClock(editorStorage(memory), 'a', { source: sourceOver(store), close: () => store.close() });
     open.push(opened);
     const before = JSON.stringify(memory.get('revisionClocks'));
     await eventually('the clock to be saved', () => JSON.stringify(memory.get('revisionClocks')) !== before);

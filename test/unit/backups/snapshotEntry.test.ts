@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { editorStorage, memoryStorage } from '#test/support/memoryStorage';
 import { snapshotEntry } from '#vscode/backups/snapshotEntry';
-import { snapshotEntries } from '#vscode/shared/connections/snapshot/snapshotList';
+import { storedSnapshots } from '#vscode/shared/connections/snapshot/snapshotList';
 
 describe('a snapshot file as a connection', () => {
   it('has an id of its path, fit for a URI', () => {
@@ -18,6 +19,8 @@ describe('a snapshot file as a connection', () => {
   });
 
   it('is remembered in one form only', () => {
+    const snapshotEntries = (stored: unknown) =>
+      storedSnapshots(editorStorage({ ...memoryStorage(), get: () => stored }), 'openSnapshots').read();
     const entry = { id: 'snapshot-0', name: 'a', path: '/a' };
     const odd = [
       { ...entry, path: 1 },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { MemoryReader } from '#test/support/memoryReader';
-import { memoryStorage } from '#test/support/memoryStorage';
+import { editorStorage, memoryStorage } from '#test/support/memoryStorage';
 import { readerSource } from '#test/support/sources';
 import { storedIntents, storeIntents } from '#vscode/shared/connections/connectionIntents';
 import { ConnectionManager } from '#vscode/shared/connections/connectionManager';
@@ -11,8 +11,8 @@ const configurations = ['used', 'closed', 'new'].map(id => ({ id, name: id, endp
 function openWindow(memory: ReturnType<typeof memoryStorage>): ConnectionManager {
   const open = async () => ({ source: readerSource(new MemoryReader([])), close: () => undefined });
   const log = { info: () => undefined, error: () => undefined };
-  const manager = new ConnectionManager(open, log, storedIntents(memory));
-  manager.onDidChangeState(() => void storeIntents(memory, manager.all));
+  const manager = new ConnectionManager(open, log, storedIntents(editorStorage(memory)));
+  manager.onDidChangeState(() => void storeIntents(editorStorage(memory), manager.all));
   manager.setConfigurations(configurations);
   return manager;
 }
@@ -37,10 +37,11 @@ describe('what the user last did with a connection', () => {
     );
   });
 
-  it('is unknown if something else is stored', () => {
-    for (const stored of [undefined, 'open', ['open'], { a: 'yes' }, { a: { b: 1 } }]) {
-      assert.equal(storedIntents({ get: <T>() => stored as T })('a'), undefined);
+  it('is unknown if something else is stored', async () => {
+    const memory = memoryStorage();
+    for (const stored of [undefined, 'open', ['open'], { a: 'yes' }, { a: { b: 1 } }, {}]) {
+      await memory.update('connectionIntents', stored);
+      assert.deepEqual(['a', 'constructor'].map(storedIntents(editorStorage(memory))), [undefined, undefined]);
     }
-    assert.equal(storedIntents({ get: <T>() => ({}) as T })('constructor'), undefined);
   });
 });

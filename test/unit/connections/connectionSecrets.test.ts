@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { memoryStorage } from '#test/support/memoryStorage';
+import { editorStorage, memoryStorage } from '#test/support/memoryStorage';
 import { ConnectionSecrets } from '#vscode/shared/connections/connectionSecrets';
 
 const one = 'http://10.0.0.1:2379';
@@ -8,7 +8,7 @@ const owner = { id: 'cluster', endpoints: [one, two], username: 'root', tls: { k
 
 describe('the secrets of connections', () => {
   it('belong to the id, the endpoints and the user', async () => {
-    const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
+    const secrets = new ConnectionSecrets(editorStorage(), 'here');
     await secrets.store(owner, 'password', 'stored');
     secrets.remember({ ...owner, id: 'other' }, 'password', 'remembered');
     const passwordOf = (change: object) => secrets.get({ ...owner, ...change }, 'password');
@@ -25,7 +25,7 @@ describe('the secrets of connections', () => {
   });
 
   it('belong to the hosts, in any order', async () => {
-    const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
+    const secrets = new ConnectionSecrets(editorStorage(), 'here');
     await secrets.store({ ...owner, ssh: ['cp1', 'cp2'] }, 'credentials', 'stored');
     assert.equal(await secrets.get({ ...owner, ssh: ['cp2', 'cp1'] }, 'credentials'), 'stored');
     for (const ssh of [undefined, 'cp1', ['cp1', 'cp2', 'other']]) {
@@ -34,7 +34,7 @@ describe('the secrets of connections', () => {
   });
 
   it('include the passphrase of one key file', async () => {
-    const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
+    const secrets = new ConnectionSecrets(editorStorage(), 'here');
     await secrets.store(owner, 'passphrase', 'stored');
     assert.equal(await secrets.get(owner, 'passphrase'), 'stored');
     assert.equal(await secrets.get({ ...owner, tls: { keyFile: '/other.key' } }, 'passphrase'), undefined);
@@ -43,7 +43,7 @@ describe('the secrets of connections', () => {
 
   it('go with their connection', async () => {
     const storage = memoryStorage();
-    const secrets = new ConnectionSecrets(storage, memoryStorage(), 'here');
+    const secrets = new ConnectionSecrets(editorStorage(memoryStorage(), storage), 'here');
     await secrets.store(owner, 'password', 'stored');
     await secrets.store(owner, 'passphrase', 'stored');
     await secrets.remove(owner);
@@ -53,16 +53,16 @@ describe('the secrets of connections', () => {
   it('are removed once no connection on the machine has their endpoints and user', async () => {
     const storage = memoryStorage();
     const memory = memoryStorage();
-    const secrets = new ConnectionSecrets(storage, memory, 'here');
+    const secrets = new ConnectionSecrets(editorStorage(memory, storage), 'here');
     const moved = { ...owner, endpoints: [one] };
     const elsewhere = { ...owner, id: 'elsewhere' };
     await secrets.store(owner, 'password', 'stored');
     await secrets.store(moved, 'password', 'stored, too');
-    const there = new ConnectionSecrets(storage, memory, 'there');
+    const there = new ConnectionSecrets(editorStorage(memory, storage), 'there');
     await there.store(elsewhere, 'password', 'of another machine');
 
     // The next window.
-    const later = new ConnectionSecrets(storage, memory, 'here');
+    const later = new ConnectionSecrets(editorStorage(memory, storage), 'here');
     await later.removeUnused([moved]);
     assert.equal(await later.get(owner, 'password'), undefined);
     assert.equal(await later.get(moved, 'password'), 'stored, too');
@@ -74,21 +74,13 @@ describe('the secrets of connections', () => {
   it('are neither given to nor removed by the same connection on a different machine', async () => {
     const storage = memoryStorage();
     const memory = memoryStorage();
-    const here = new ConnectionSecrets(storage, memory, 'here');
-    const there = new ConnectionSecrets(storage, memory, Promise.resolve('there'));
+    const here = new ConnectionSecrets(editorStorage(memory, storage), 'here');
+    const there = new ConnectionSecrets(editorStorage(memory, storage), Promise.resolve('there'));
     await here.store(owner, 'password', 'of here');
     assert.equal(await there.get(owner, 'password'), undefined);
     await there.store(owner, 'password', 'of there');
     await there.removeUnused([]);
     await there.remove(owner);
     assert.equal(await here.get(owner, 'password'), 'of here');
-  });
-
-  it('are never taken from what early builds stored under the id alone, and that is removed', async () => {
-    const storage = memoryStorage();
-    await storage.store('etcdscope.connection.cluster.password', 'for whom?');
-    const secrets = new ConnectionSecrets(storage, memoryStorage(), 'here');
-    assert.equal(await secrets.get(owner, 'password'), undefined);
-    assert.deepEqual(storage.keys(), []);
   });
 });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { memoryStorage } from '#test/support/memoryStorage';
+import { editorStorage } from '#test/support/memoryStorage';
 import { OpenSnapshots } from '#vscode/shared/connections/snapshot/snapshotList';
 
 const entry = { id: 'snapshot-0', name: 'a.db', path: '/a.db' };
 
 describe('the snapshots of a window', () => {
   it('are read-only connections without an endpoint, each once', async () => {
-    const snapshots = new OpenSnapshots(memoryStorage());
+    const snapshots = new OpenSnapshots(editorStorage());
     let changes = 0;
     snapshots.onDidChange(() => changes++);
     await snapshots.add(entry);
@@ -20,13 +20,13 @@ describe('the snapshots of a window', () => {
   });
 
   it('are there again after a reload', async () => {
-    const kept = memoryStorage();
+    const kept = editorStorage();
     await new OpenSnapshots(kept).add(entry);
     assert.equal(new OpenSnapshots(kept).configurations[0]?.file?.path, '/a.db');
   });
 
   it('keep what opens their encrypted values, until it is taken away', async () => {
-    const snapshots = new OpenSnapshots(memoryStorage());
+    const snapshots = new OpenSnapshots(editorStorage());
     await snapshots.add(entry);
     await snapshots.setKeys(entry.id, { encryptionConfigurationFile: '/e.yaml', kmsPlugins: { p: '/socket' } });
     await snapshots.setKeys(entry.id, { kmsPlugins: { q: '/socket' } });
@@ -37,7 +37,7 @@ describe('the snapshots of a window', () => {
   });
 
   it('are so many and no more', async () => {
-    const snapshots = new OpenSnapshots(memoryStorage());
+    const snapshots = new OpenSnapshots(editorStorage());
     for (let index = 0; index < 60; index++) {
       await snapshots.add({ ...entry, id: `snapshot-${index}` });
     }

@@ -166,7 +166,7 @@ describe('the Overview', () => {
 
   it('keeps the last result of each check, until the endpoints change', () => {
     const place = { id: 'a', endpoints: ['http://a:2379'] };
-    const first = withResult('of an earlier version', place, 'backup', result('good', 2));
+    const first = withResult([], place, 'backup', result('good', 2));
     const stored = withResult(
       withResult(first, place, 'leftovers', result('bad', 1)),
       place,

@@ -3,23 +3,21 @@ import { stepSentence } from '#capabilities/maintenance/operations/stepTexts';
 import { Emitter } from '#core/base/emitter';
 import { EtcdscopeError } from '#core/base/errors';
 import type { ClusterCondition } from '#core/health/clusterCondition';
+import { editorStorage, memoryStorage } from '#test/support/memoryStorage';
 import type { Connection } from '#vscode/shared/connections/connection';
 import { Journal } from '#vscode/shared/storedJournal';
 
 describe('the journal of what etcdscope has seen and done', () => {
-  let stored: string;
-  const memory = {
-    get: () => JSON.parse(stored),
-    update: async (_key: string, value: unknown) => {
-      stored = JSON.stringify(value);
-    },
-  };
+  let memory: ReturnType<typeof memoryStorage>;
   const open = (changes = new Emitter<Connection>()) =>
-    new Journal({ all: [], onDidChangeCondition: changes.event, onDidChangeState: changes.event }, memory);
+    new Journal(
+      { all: [], onDidChangeCondition: changes.event, onDidChangeState: changes.event },
+      editorStorage(memory),
+    );
   const sentences = (journal: Journal) => journal.entriesOf('prod').map(({ sentence }) => sentence);
 
   beforeEach(() => {
-    stored = '"not a list"';
+    memory = memoryStorage();
   });
 
   it('has what changed about the members, and what each step did to which one', () => {
@@ -65,9 +63,12 @@ describe('the journal of what etcdscope has seen and done', () => {
     assert.match(sentences(journal).join('\n'), /Defragmented etcd-3 in .*96\S* MiB → 22\S* MiB/);
   });
 
-  it('drops the oldest entries', () => {
+  it('drops the oldest entries', async () => {
     const entry = { connectionId: 'prod', time: Date.now(), origin: 'done' };
-    stored = JSON.stringify(Array.from({ length: 1000 }, (_, index) => ({ ...entry, sentence: `${index}` })));
+    await memory.update(
+      'journal',
+      Array.from({ length: 1000 }, (_, index) => ({ ...entry, sentence: `${index}` })),
+    );
     open().did('prod', 'x'.repeat(5000));
     const kept = sentences(open());
     assert.deepEqual([kept.length, kept.includes('0'), kept.includes('x'.repeat(600))], [1000, false, true]);

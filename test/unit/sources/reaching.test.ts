@@ -7,7 +7,7 @@ import { etcdctlStart } from '#report/etcdctlCommand';
 import { parseConnections } from '#sources/settings/parseConnections';
 import { configuredHosts } from '#sources/tunnels/ssh';
 import { Tunnels } from '#sources/tunnels/tunnels';
-import { memoryStorage } from '#test/support/memoryStorage';
+import { editorStorage } from '#test/support/memoryStorage';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { stepLines } from '#vscode/connections/connectionSteps';
 import { isCommand, readCommand } from '#vscode/connections/foundClusters';
@@ -41,7 +41,7 @@ describe('a connection with tunnels', () => {
   });
 
   it('shares no secret with the same endpoint on a different host', async () => {
-    const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
+    const secrets = new ConnectionSecrets(editorStorage(), 'here');
     for (const kind of ['password', 'credentials'] as const) {
       await secrets.store(node, kind, 'stored');
       assert.equal(await secrets.get(node, kind), 'stored');

@@ -8,6 +8,7 @@ import { causeExamples, programExamples, refusalExamples } from '#test/support/r
 import { createCausesPage } from '#test/support/reference/causesPage';
 import { createCommandsPage } from '#test/support/reference/commandsPage';
 import { createHealthChecksPage } from '#test/support/reference/healthChecksPage';
+import { createStoredDataPage } from '#test/support/reference/storedDataPage';
 import { undoAtEnd } from '#test/support/undoAtEnd';
 
 describe('the generated reference', function () {
@@ -19,6 +20,10 @@ describe('the generated reference', function () {
 
   it('has each health check', () => {
     assertGolden('docs/reference/health-checks.md', createHealthChecksPage());
+  });
+
+  it('has each stored format', () => {
+    assertGolden('docs/reference/stored-data.md', createStoredDataPage());
   });
 
   it('has each cause of Diagnose', async () => {

@@ -22,52 +22,52 @@ function isFigure(value: unknown): value is AuditFigure {
   return Array.isArray(value) && typeof value[0] === 'string' && typeof value[1] === 'string' && count(value[2]);
 }
 
-/** Validates the saved results, which can come from an earlier version of the extension. */
-const storedResults = list(
-  record({
-    connection: text(100_000),
-    subject: oneOf(...subjects),
-    level: oneOf('good', 'information', 'warning', 'bad'),
-    sentence: text(maxText),
-    /** The sentence in a few words. */
-    summary: optional(text(maxText)),
-    /** Only for an audit: see `SavedVerdict`. */
-    revision: optional(digits),
-    plaintextSecrets: optional(count),
-    registries: optional(list(text(), maxRegistries)),
-    otherProblems: optional(text(maxText)),
-    figures: optional(list(isFigure, maxFigures)),
-    configurationDigest: optional(text(maxText)),
-    /** True if a newer reading has shown that it no longer applies. */
-    isOutdated: optional(flag),
-    /** Milliseconds since 1970. */
-    at: count,
-  }),
-  maxKept,
-);
+export const storedResult = record({
+  connection: text(100_000),
+  subject: oneOf(...subjects),
+  level: oneOf('good', 'information', 'warning', 'bad'),
+  sentence: text(maxText),
+  /** The sentence in a few words. */
+  summary: optional(text(maxText)),
+  /** Only for an audit: see `SavedVerdict`. */
+  revision: optional(digits),
+  plaintextSecrets: optional(count),
+  registries: optional(list(text(), maxRegistries)),
+  otherProblems: optional(text(maxText)),
+  figures: optional(list(isFigure, maxFigures)),
+  configurationDigest: optional(text(maxText)),
+  /** True if a newer reading has shown that it no longer applies. */
+  isOutdated: optional(flag),
+  /** Milliseconds since 1970. */
+  at: count,
+});
+export type StoredResult = ShapeType<typeof storedResult>;
 
 /**
  * The saved verdict of a backup, or of a check that is too expensive to repeat automatically. It never contains a
  * value.
  */
-export type SavedCheck = Omit<ShapeType<typeof storedResults>[number], 'connection' | 'subject'>;
+export type SavedCheck = Omit<StoredResult, 'connection' | 'subject'>;
 export type ResultsOfCluster = { readonly [Subject in SavedSubject]?: SavedCheck };
 
 type Place = Pick<ConnectionConfiguration, 'id' | 'endpoints'>;
 
 /** Returns the results of a connection. It has none after its endpoints have changed. */
-export function resultsOf(stored: unknown, place: Place): ResultsOfCluster {
-  const own = storedResults(stored) ? stored.filter(({ connection }) => connection === storageNameOf(place)) : [];
+export function resultsOf(stored: readonly StoredResult[], place: Place): ResultsOfCluster {
+  const own = stored.filter(({ connection }) => connection === storageNameOf(place));
   return Object.fromEntries(own.map(result => [result.subject, result]));
 }
 
 /** Returns the saved results with a new one, which replaces the earlier result of its connection and subject. */
-export function withResult(stored: unknown, place: Place, subject: SavedSubject, result: SavedCheck): unknown {
+export function withResult(
+  stored: readonly StoredResult[],
+  place: Place,
+  subject: SavedSubject,
+  result: SavedCheck,
+): readonly StoredResult[] {
   const { level, sentence, summary, at, revision, plaintextSecrets, configurationDigest, isOutdated } = result;
   const connection = storageNameOf(place);
-  const others = storedResults(stored)
-    ? stored.filter(other => other.connection !== connection || other.subject !== subject)
-    : [];
+  const others = stored.filter(other => other.connection !== connection || other.subject !== subject);
   const texts = { sentence: sentence.slice(0, maxText), ...(summary && { summary: summary.slice(0, maxText) }) };
   const ofAudit = {
     revision,

@@ -1,6 +1,6 @@
 /** What etcdscope has observed and done, which What Changed lists with the writes of others. */
 import * as l10n from '@vscode/l10n';
-import { count, list, oneOf, record, type ShapeType, text } from '#core/base/shape';
+import { count, oneOf, record, type ShapeType, text } from '#core/base/shape';
 import { buildTable } from '#report/buildTable';
 import type { ReportSection } from '#report/reportView';
 
@@ -9,7 +9,7 @@ export const maxEntries = 1000;
 /** The maximum length of an entry, in characters. */
 export const maxSentence = 600;
 
-const entry = record({
+export const journalEntry = record({
   connectionId: text(500),
   /** Milliseconds since 1970. */
   time: count,
@@ -17,8 +17,7 @@ const entry = record({
   sentence: text(maxSentence),
 });
 
-export type JournalEntry = ShapeType<typeof entry>;
-export const journalEntries = list(entry, maxEntries);
+export type JournalEntry = ShapeType<typeof journalEntry>;
 
 export function journalSection(entries: readonly JournalEntry[], timeText: (time: number) => string): ReportSection {
   const origins = { seen: l10n.t('observed'), done: l10n.t('action') };

@@ -78,7 +78,7 @@ export class RunJournal {
 
 /**
  * Removes the file of a run that has ended. Of several processes that do so, one succeeds: each moves the file to a
- * name of its own, and puts it back if it belongs to a run that has just begun.
+ * name of its own, and puts it back if it belongs to a run that has just begun. An unknown file keeps that name.
  */
 async function removeEnded(path: string): Promise<void> {
   const moved = `${path}.${randomUUID()}`;
@@ -87,12 +87,11 @@ async function removeEnded(path: string): Promise<void> {
   } catch {
     return;
   }
-  try {
-    if (await isJournalInUse(moved)) {
-      await link(moved, path);
-      throw new EtcdscopeError('operation.running');
-    }
-  } finally {
+  if (await isJournalInUse(moved)) {
+    await link(moved, path).finally(() => rm(moved, { force: true }));
+    throw new EtcdscopeError('operation.running');
+  }
+  if (await readJournal(moved)) {
     await rm(moved, { force: true });
   }
 }

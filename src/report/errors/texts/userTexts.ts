@@ -23,6 +23,10 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
             return l10n.t("There is no connection '{id}' in the settings. It may have been removed or renamed.", {
               id: fact('connectionId') ?? '',
             });
+          case 'laterVersion':
+            return l10n.t(
+              'Nothing was saved: the connections are from a later version of etcdscope. Update etcdscope.',
+            );
           case 'notAList':
             return l10n.t(
               'Nothing was saved: the setting etcdscope.connections is not a list. Open the settings and correct it.',

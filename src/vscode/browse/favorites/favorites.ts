@@ -1,14 +1,14 @@
-/** The keys and prefixes that the user has starred. They are kept for all windows. */
+/** The keys and prefixes that the user has starred. They are kept for each workspace. */
 
 import { count, oneOf, optional, record, type ShapeType, text } from '#core/base/shape';
 import { maxDocumentKey } from '#core/keyspace/keyPath';
 import { bytesFromKeyText, keyText } from '#core/keyspace/keyText';
-import type { Memory } from '../../shared/services';
+import type { EditorStorage, Stored } from '../../shared/editorStorage';
 import type { KeysRow } from '../../shared/targets/selectedRows';
 
 /** The state of a favorite when the user last opened it. */
 export interface SeenState {
-  /** That of the cluster. */
+  /** The revision of the whole cluster at that time, not that of a key. */
   readonly revision: bigint;
   /** The number of its keys. A deletion leaves no key with a newer revision. */
   readonly count: number;
@@ -22,7 +22,6 @@ export interface Favorite {
 
 /** For one connection. Each favorite is followed separately. */
 export const maxFavorites = 30;
-const memoryKey = 'keyspace.favorites';
 
 const storedFavorite = record({
   connectionId: text(),
@@ -35,11 +34,15 @@ type StoredFavorite = ShapeType<typeof storedFavorite>;
 
 /** It has no state of its own, so it also sees what other windows change. */
 export class Favorites {
-  constructor(private readonly memory: Memory) {}
+  private readonly stored: Stored<readonly StoredFavorite[]>;
+
+  constructor(storage: EditorStorage) {
+    this.stored = storage.list('keyspace.favorites', storedFavorite, ['connectionId', 'kind', 'name']);
+  }
 
   /** Returns the favorites of a connection, in the order in which they were added. */
   list(connectionId: string): readonly Favorite[] {
-    return this.read().flatMap(({ kind, name, seen, ...stored }) => {
+    return this.stored.read().flatMap(({ kind, name, seen, ...stored }) => {
       const bytes = stored.connectionId === connectionId ? bytesFromKeyText(name) : undefined;
       if (!bytes) {
         return [];
@@ -54,27 +57,18 @@ export class Favorites {
   }
 
   async add(target: KeysRow): Promise<void> {
-    await this.memory.update(memoryKey, [...this.read(), identify(target)]);
+    await this.stored.write([...this.stored.read(), identify(target)]);
   }
 
   async remove(target: KeysRow): Promise<void> {
-    await this.memory.update(
-      memoryKey,
-      this.read().filter(stored => !isStored(stored, target)),
-    );
+    await this.stored.write(this.stored.read().filter(stored => !isStored(stored, target)));
   }
 
   async setSeen(target: KeysRow, { revision, count }: SeenState): Promise<void> {
     const seen = { revision: String(revision), count };
-    await this.memory.update(
-      memoryKey,
-      this.read().map(stored => (isStored(stored, target) ? { ...stored, seen } : stored)),
+    await this.stored.write(
+      this.stored.read().map(stored => (isStored(stored, target) ? { ...stored, seen } : stored)),
     );
-  }
-
-  private read(): readonly StoredFavorite[] {
-    const stored = this.memory.get<unknown>(memoryKey);
-    return Array.isArray(stored) ? stored.filter(storedFavorite) : [];
   }
 }
 

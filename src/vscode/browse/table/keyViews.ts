@@ -4,7 +4,7 @@ import type { ColumnPath } from '#capabilities/browse/shared/valueColumns';
 import { flag, list, optional, record, text } from '#core/base/shape';
 import { keyText } from '#core/keyspace/keyText';
 import { type TableSort, tableSort } from '#protocol/tableMessages';
-import type { Memory } from '../../shared/services';
+import type { EditorStorage, Stored } from '../../shared/editorStorage';
 import type { PrefixTarget } from '../../shared/targets/keyTarget';
 
 export interface KeyView {
@@ -18,7 +18,6 @@ export interface KeyView {
 export const maxFieldColumns = 30;
 /** The prefixes that were changed longest ago are forgotten. */
 const maxPrefixes = 200;
-const memoryKey = 'table.keyViews';
 
 const storedView = record({
   id: text(),
@@ -28,22 +27,21 @@ const storedView = record({
 });
 
 export class KeyViews {
-  constructor(private readonly memory: Memory) {}
+  private readonly stored: Stored<readonly (KeyView & { readonly id: string })[]>;
+
+  constructor(storage: EditorStorage) {
+    this.stored = storage.list('table.keyViews', storedView, ['id']);
+  }
 
   find(target: PrefixTarget): KeyView {
-    const { id: _, ...view } = this.read().find(({ id }) => id === identify(target)) ?? {};
+    const { id: _, ...view } = this.stored.read().find(({ id }) => id === identify(target)) ?? {};
     return view;
   }
 
   async update(target: PrefixTarget, change: KeyView): Promise<void> {
     const id = identify(target);
-    const others = this.read().filter(each => each.id !== id);
-    await this.memory.update(memoryKey, [...others, { ...this.find(target), ...change, id }].slice(-maxPrefixes));
-  }
-
-  private read() {
-    const stored = this.memory.get<unknown>(memoryKey);
-    return Array.isArray(stored) ? stored.filter(storedView) : [];
+    const others = this.stored.read().filter(each => each.id !== id);
+    await this.stored.write([...others, { ...this.find(target), ...change, id }].slice(-maxPrefixes));
   }
 }
 

@@ -9,7 +9,7 @@ import { rowContext } from '#protocol/tableMessages';
 import { handleForCaller, showLostRow } from '../../shared/commandRegistry';
 import { shownSource } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import type { Memory, Services } from '../../shared/services';
+import type { Services } from '../../shared/services';
 import { isPrefixTarget, type PrefixTarget } from '../../shared/targets/keyTarget';
 import { chooseKind } from './chooseTable';
 import { KeyViews } from './keyViews';
@@ -25,12 +25,9 @@ export class TableTabs extends DisposableOwner {
   private readonly keyViews: KeyViews;
   private nextNumber = 0;
 
-  constructor(
-    private readonly services: Services,
-    memory: Memory,
-  ) {
+  constructor(private readonly services: Services) {
     super();
-    this.keyViews = new KeyViews(memory);
+    this.keyViews = new KeyViews(services.storage);
     this.disposables.add(
       handleForCaller({
         // VS Code adds this field after those of the page, so a page can neither forge nor hide it.

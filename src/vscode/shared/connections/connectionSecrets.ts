@@ -1,11 +1,11 @@
-import type * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
 import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
+import type { EditorStorage, Stored } from '../editorStorage';
 
 /**
  * `consent` is the user's permission to send the password without TLS. `neverSave` means that the user does not want to
  * be asked again whether to save the password or the passphrase. `credentials` are what ssh, kubectl or talosctl have
- * read.
+ * read. A secret in a new format needs a new kind.
  */
 const kinds = ['password', 'passphrase', 'consent', 'neverSave', 'credentials'] as const;
 type Kind = (typeof kinds)[number];
@@ -23,24 +23,17 @@ export class ConnectionSecrets {
   private readonly untilClosed = new Map<string, string>();
 
   /**
-   * @param memory stores the names of the secrets, because VS Code does not list them.
    * @param machine identifies the machine that the connections belong to. Windows on several machines share one secret
    *   storage and one memory, and `127.0.0.1:2379` is a different cluster on each.
    */
   constructor(
-    private readonly storage: Pick<vscode.SecretStorage, 'get' | 'store' | 'delete'>,
-    private readonly memory: Pick<vscode.Memento, 'get' | 'update'>,
+    private readonly storage: EditorStorage,
     private readonly machine: string | Promise<string>,
   ) {}
 
   async get(owner: SecretOwner, kind: Kind): Promise<string | undefined> {
     const name = secretName(owner, kind);
-    const secret = this.untilClosed.get(name) ?? (await this.storage.get(await this.storageKey(name)));
-    if (secret === undefined) {
-      // Early builds stored secrets under the id alone, which does not identify the address that they belong to.
-      await this.storage.delete(`etcdscope.connection.${owner.id}.${kind}`);
-    }
-    return secret;
+    return this.untilClosed.get(name) ?? this.storage.readSecret(await this.storageKey(name));
   }
 
   remember(owner: SecretOwner, kind: Kind, secret: string): void {
@@ -51,7 +44,7 @@ export class ConnectionSecrets {
     const name = secretName(owner, kind);
     this.untilClosed.set(name, secret);
     await this.updateNames(stored => [...new Set([...stored, name])]);
-    await this.storage.store(await this.storageKey(name), secret);
+    await this.storage.writeSecret(await this.storageKey(name), secret);
     this.untilClosed.delete(name);
   }
 
@@ -63,7 +56,9 @@ export class ConnectionSecrets {
   /** Removes the secrets of connections that were removed, or that now have different endpoints or a different user. */
   async removeUnused(owners: readonly SecretOwner[]): Promise<void> {
     const used = new Set(owners.flatMap(owner => kinds.map(kind => secretName(owner, kind))));
-    const unused = this.storedNames(await this.machine).filter(name => !used.has(name));
+    const unused = this.namesOn(await this.machine)
+      .read()
+      .filter(name => !used.has(name));
     if (unused.length > 0) {
       await this.removeNames(unused);
     }
@@ -72,7 +67,7 @@ export class ConnectionSecrets {
   private async removeNames(names: readonly string[]): Promise<void> {
     for (const name of names) {
       this.untilClosed.delete(name);
-      await this.storage.delete(await this.storageKey(name));
+      await this.storage.writeSecret(await this.storageKey(name), undefined);
     }
     await this.updateNames(stored => stored.filter(name => !names.includes(name)));
   }
@@ -81,19 +76,20 @@ export class ConnectionSecrets {
     return `${name} ${await this.machine}`;
   }
 
-  private storedNames(machine: string): readonly string[] {
-    return this.memory.get<readonly string[]>(memoryKey(machine)) ?? [];
+  /** The names of the secrets are stored too, because VS Code does not list them. */
+  private namesOn(machine: string): Stored<readonly string[]> {
+    return this.storage.list('storedSecrets', hasKnownKind, [], machine);
   }
 
   private async updateNames(change: (stored: readonly string[]) => readonly string[]): Promise<void> {
-    const machine = await this.machine;
-    const names = change(this.storedNames(machine));
-    await this.memory.update(memoryKey(machine), names.length > 0 ? names : undefined);
+    const names = this.namesOn(await this.machine);
+    await names.write(change(names.read()));
   }
 }
 
-function memoryKey(machine: string): string {
-  return `storedSecrets ${machine}`;
+/** The secrets of a later release must not be removed as unused. */
+function hasKnownKind(name: unknown): name is string {
+  return typeof name === 'string' && kinds.some(kind => name.startsWith(`etcdscope.${kind} `));
 }
 
 /**

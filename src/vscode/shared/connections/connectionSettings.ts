@@ -71,7 +71,7 @@ export class ConnectionSettings extends DisposableOwner {
   private entries(): readonly unknown[] {
     const setting = this.setting() ?? [];
     if (!Array.isArray(setting)) {
-      throw new EtcdscopeError('configuration.invalid', { reason: 'notAList' });
+      throw new EtcdscopeError('configuration.invalid', { reason: this.read().problems[0]?.kind });
     }
     return setting;
   }

@@ -5,6 +5,7 @@ import { isCluster } from '#report/connectionConfiguration';
 import type { OpenConnection } from '#sources/openedConnection';
 import type { ParsedConnections } from '#sources/settings/parseConnections';
 import { setContext, showError } from '../commandRegistry';
+import type { EditorStorage } from '../editorStorage';
 import type { Log } from '../log';
 import type { ConfigurationProblemNotice } from './configurationProblemNotice';
 import type { Connections } from './connection';
@@ -25,19 +26,31 @@ export interface ConnectionServices extends Disposable {
 }
 
 /** Creates the connections from VS Code's settings and storages, and updates their context keys. */
-export function createConnections(log: Log, context: vscode.ExtensionContext): ConnectionServices {
+export function createConnections(
+  log: Log,
+  storage: EditorStorage,
+  context: Pick<vscode.ExtensionContext, 'extension' | 'globalStorageUri'>,
+): ConnectionServices {
   const disposables = new DisposableStore();
   const connectionSettings = disposables.add(new ConnectionSettings());
   const machine = import('../afterActivation').then(part => part.identifyMachine(context));
-  const connectionSecrets = new ConnectionSecrets(context.secrets, context.globalState, machine);
-  const openSnapshots = disposables.add(new OpenSnapshots(context.workspaceState));
-  const openConnection = opening(log, connectionSecrets, connectionSettings, context);
-  const { workspaceState } = context;
+  const connectionSecrets = new ConnectionSecrets(storage, machine);
+  const openSnapshots = disposables.add(new OpenSnapshots(storage));
+  const openConnection: OpenConnection = async (configuration, options) => {
+    if (configuration.file) {
+      const { openFileConnection } = await import('./snapshot/openFileConnection');
+      const unpackingDirectory = vscode.Uri.joinPath(context.globalStorageUri, 'unpacked').fsPath;
+      return openFileConnection(configuration, configuration.file, { ...options, unpackingDirectory, log });
+    }
+    const { openClusterConnection } = await import('./openClusterConnection');
+    const parts = { log, secrets: connectionSecrets, settings: connectionSettings, storage };
+    return openClusterConnection(parts, configuration, options);
+  };
   const connections = disposables.add(
     new ConnectionManager(
       openConnection,
       log,
-      storedIntents(workspaceState),
+      storedIntents(storage),
       async (...args) => (await import('./firstChange')).allowFirstChange(connectionSettings, ...args),
       async (entry, others, store) => {
         const { decideProtection, membershipOf } = await import('../afterActivation');
@@ -47,7 +60,7 @@ export function createConnections(log: Log, context: vscode.ExtensionContext): C
   );
   disposables.add(
     connections.onDidChangeState(() => {
-      storeIntents(workspaceState, connections.all).then(undefined, error => log.error('Storing connections', error));
+      storeIntents(storage, connections.all).then(undefined, error => log.error('Storing connections', error));
     }),
   );
   disposables.add(connections.onDidReplaceCluster(error => showError({ connections }, error)));
@@ -91,22 +104,4 @@ function setContexts({ all }: Connections): void {
     contextKeys.isBrowsingRevision,
     all.some(({ browsedRevision }) => browsedRevision !== undefined),
   );
-}
-
-/** Returns a function that opens connections. It loads the required modules on first use. */
-function opening(
-  log: Log,
-  secrets: ConnectionSecrets,
-  settings: ConnectionSettings,
-  { globalStorageUri, globalState }: vscode.ExtensionContext,
-): OpenConnection {
-  return async (configuration, options) => {
-    if (configuration.file) {
-      const { openFileConnection } = await import('./snapshot/openFileConnection');
-      const unpackingDirectory = vscode.Uri.joinPath(globalStorageUri, 'unpacked').fsPath;
-      return openFileConnection(configuration, configuration.file, { ...options, unpackingDirectory, log });
-    }
-    const { openClusterConnection } = await import('./openClusterConnection');
-    return openClusterConnection({ log, secrets, settings, globalState }, configuration, options);
-  };
 }

@@ -8,15 +8,17 @@ import { readNoteContent, writeNoteContent } from '#core/base/workNotes';
  * can change, and all distributions of WSL have the same one. If the machine is unknown, the id is new, so that nothing
  * of a different machine is used or deleted. Never rejects.
  */
-export async function identifyMachine({ extension, globalStorageUri }: vscode.ExtensionContext): Promise<string> {
+export async function identifyMachine(
+  context: Pick<vscode.ExtensionContext, 'extension' | 'globalStorageUri'>,
+): Promise<string> {
   if (vscode.env.remoteName === undefined) {
     return 'local';
   }
   // The setting `remote.extensionKind` can make the extension run locally, with the settings of any remote machine.
-  if (extension.extensionKind === vscode.ExtensionKind.UI) {
+  if (context.extension.extensionKind === vscode.ExtensionKind.UI) {
     return randomUUID();
   }
-  const path = join(globalStorageUri.fsPath, 'machine.json');
+  const path = join(context.globalStorageUri.fsPath, 'machine.json');
   // Only the first window can create the file.
   await writeNoteContent(path, randomUUID()).catch(() => undefined);
   const id = await readNoteContent(path);

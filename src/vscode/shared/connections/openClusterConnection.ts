@@ -1,9 +1,9 @@
-import type * as vscode from 'vscode';
 import { stateFolder } from '#core/base/stateRecords';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { createOpenConnection } from '#sources/openConnection';
 import type { OpenConnection } from '#sources/openedConnection';
 import { rememberClusterId } from '#sources/protection/clusterIds';
+import type { EditorStorage } from '../editorStorage';
 import type { Log } from '../log';
 import { callTimeoutSeconds } from '../settings';
 import type { ConnectionSecrets } from './connectionSecrets';
@@ -16,12 +16,12 @@ interface WindowParts {
   readonly log: Log;
   readonly secrets: ConnectionSecrets;
   readonly settings: ConnectionSettings;
-  readonly globalState: vscode.Memento;
+  readonly storage: EditorStorage;
 }
 
 /** Connects to a live cluster, with the questions and the storages of this window. Loading this file loads gRPC. */
 export async function openClusterConnection(
-  { log, secrets, settings, globalState }: WindowParts,
+  { log, secrets, settings, storage }: WindowParts,
   ...[configuration, options]: Parameters<OpenConnection>
 ): ReturnType<OpenConnection> {
   const store: ConnectionSecrets['store'] = (owner, kind, secret) =>
@@ -39,5 +39,5 @@ export async function openClusterConnection(
   if (!(await rememberClusterId(configuration, opened.source.store))) {
     log.info(`The cluster ID of ${configuration.id} could not be saved in ${stateFolder()}. Only this window knows it`);
   }
-  return keepClock(globalState, configuration.id, opened);
+  return keepClock(storage, configuration.id, opened);
 }

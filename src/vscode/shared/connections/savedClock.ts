@@ -1,11 +1,13 @@
-import type * as vscode from 'vscode';
-import { isRecord } from '#core/base/collections';
+import { anything, record, type ShapeType } from '#core/base/shape';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { OpenedConnection } from '#sources/openedConnection';
+import type { EditorStorage } from '../editorStorage';
 import { Poller } from './poller';
 import { markFrom, saveMark } from './savedMark';
 
-const memoryKey = 'revisionClocks';
+const savedClock = record({ mark: record({}), clock: anything });
+type SavedClock = ShapeType<typeof savedClock>;
+const clocksIn = (storage: EditorStorage) => storage.map('revisionClocks', savedClock);
 
 /**
  * Milliseconds between two requests for the current revision. Between them, the time of a write is uncertain if nothing
@@ -23,7 +25,7 @@ const anyKey = Uint8Array.of(0);
  * cluster is connected. The times belong to the connection, not only to the id of the cluster: all clusters of one
  * member with default options have the same id.
  */
-export function keepClock(memory: vscode.Memento, connectionId: string, opened: OpenedConnection): OpenedConnection {
+export function keepClock(storage: EditorStorage, connectionId: string, opened: OpenedConnection): OpenedConnection {
   const { store, readable } = opened.source;
   if (!store) {
     return opened;
@@ -34,11 +36,11 @@ export function keepClock(memory: vscode.Memento, connectionId: string, opened: 
       try {
         if (!key) {
           const found = (await readable?.parts({ signal }))?.[0]?.key ?? anyKey;
-          await restoreClock(savedClocks(memory)[connectionId], store, found, signal);
+          await restoreClock(clocksIn(storage).read().get(connectionId), store, found, signal);
           key = found;
         }
         await store.range({ key, countOnly: true }, { signal });
-        await saveClock(memory, connectionId, store);
+        await saveClock(storage, connectionId, store);
       } catch {
         // The connection itself reports why it cannot be read.
       }
@@ -51,30 +53,25 @@ export function keepClock(memory: vscode.Memento, connectionId: string, opened: 
     close: () => {
       poller.dispose();
       if (key) {
-        saveClock(memory, connectionId, store).then(undefined, () => undefined);
+        saveClock(storage, connectionId, store).then(undefined, () => undefined);
       }
       opened.close();
     },
   };
 }
 
-async function restoreClock(saved: unknown, store: EtcdReader, key: Uint8Array, signal: AbortSignal): Promise<void> {
-  const mark = isRecord(saved) ? markFrom(saved.mark) : undefined;
-  if (isRecord(saved) && mark && (await store.continues(mark, { key }, { signal }))) {
+async function restoreClock(saved: SavedClock | undefined, store: EtcdReader, key: Uint8Array, signal: AbortSignal) {
+  const mark = markFrom(saved?.mark);
+  if (saved && mark && (await store.continues(mark, { key }, { signal }))) {
     store.clock.restore(saved.clock);
   }
 }
 
-function saveClock(memory: vscode.Memento, connectionId: string, { clock, history }: EtcdReader): Thenable<void> {
-  const { [connectionId]: _, ...others } = savedClocks(memory);
+function saveClock(storage: EditorStorage, connectionId: string, { clock, history }: EtcdReader): Thenable<void> {
+  const clocks = clocksIn(storage);
   const mark = history.known && saveMark(history.known);
   // The last one is the newest.
-  const kept = Object.entries(others).slice(1 - maxConnections);
-  const own = clock.since === undefined ? [] : [[connectionId, { mark, clock: clock.save() }] as const];
-  return memory.update(memoryKey, Object.fromEntries([...kept, ...own]));
-}
-
-function savedClocks(memory: vscode.Memento): Readonly<Record<string, unknown>> {
-  const saved = memory.get<unknown>(memoryKey);
-  return isRecord(saved) ? saved : {};
+  const kept = [...clocks.read()].filter(([id]) => id !== connectionId).slice(1 - maxConnections);
+  const own = mark && clock.since !== undefined ? [[connectionId, { mark, clock: clock.save() }] as const] : [];
+  return clocks.write(new Map([...kept, ...own]));
 }

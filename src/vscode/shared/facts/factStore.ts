@@ -1,4 +1,3 @@
-import type * as vscode from 'vscode';
 import { findAuditChange } from '#capabilities/encryption/shared/auditChange';
 import { chooseReading, type SecretsReading } from '#capabilities/encryption/shared/secretsReading';
 import {
@@ -13,6 +12,8 @@ import {
   resultsOf,
   type SavedCheck,
   type SavedSubject,
+  type StoredResult,
+  storedResult,
   withResult,
 } from '#capabilities/health/shared/savedResults';
 import { DisposableOwner } from '#core/base/disposable';
@@ -25,11 +26,9 @@ import { type AuthenticationReading, asksForUser, withNewerAuthentication } from
 import { type ConnectionConfiguration, isCluster, placeOf } from '#report/connectionConfiguration';
 import { errorSummary, failureSentence } from '#report/errors/errorSentences';
 import { type Connection, type Connections, isKine } from '../connections/connection';
+import type { EditorStorage, Stored } from '../editorStorage';
 import { healthThresholds } from '../settings';
 import { MemberReadings, type ReadingOptions } from './memberReadings';
-
-/** The name of the saved results in the data that VS Code stores between windows. */
-const memoryKey = 'keptResults';
 
 interface Entry {
   /** The address and the generation of the connection. With different ones, the readings are of a different cluster. */
@@ -52,15 +51,17 @@ interface Entry {
 export class FactStore extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<string>());
   private readonly entries = new Map<string, Entry>();
+  private readonly results: Stored<readonly StoredResult[]>;
 
   /** Fires with the id of a connection whose facts or state have changed. */
   readonly onDidChange = this.changes.event;
 
   constructor(
     private readonly connections: Connections,
-    private readonly memory: Pick<vscode.Memento, 'get' | 'update'>,
+    storage: EditorStorage,
   ) {
     super();
+    this.results = storage.list('keptResults', storedResult, ['connection', 'subject']);
     const announce = ({ configuration }: Connection) => this.changes.fire(configuration.id);
     this.disposables.addAll(
       connections.onDidChangeState(connection => {
@@ -212,7 +213,7 @@ export class FactStore extends DisposableOwner {
 
   /** Returns the saved results of a connection, also those of earlier windows. */
   kept(configuration: ConnectionConfiguration): ResultsOfCluster {
-    return resultsOf(this.memory.get(memoryKey), configuration);
+    return resultsOf(this.results.read(), configuration);
   }
 
   /** Saves a result for this window and for later ones. `at` is its time in milliseconds since 1970. */
@@ -222,9 +223,9 @@ export class FactStore extends DisposableOwner {
     result: Omit<SavedCheck, 'at'>,
     at = Date.now(),
   ): void {
-    const stored = withResult(this.memory.get(memoryKey), configuration, subject, { ...result, at });
+    const stored = withResult(this.results.read(), configuration, subject, { ...result, at });
     // If it cannot be written, the next window says that this was not checked.
-    this.memory.update(memoryKey, stored).then(undefined, () => undefined);
+    this.results.write(stored).then(undefined, () => undefined);
     this.changes.fire(configuration.id);
   }
 

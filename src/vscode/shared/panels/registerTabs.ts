@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isRecord } from '#core/base/collections';
 import type { Disposable } from '#core/base/disposable';
+import { isLaterVersion } from '#core/base/storedFormats';
 import type { CommandName } from '#manifest/commands';
 import { panels } from '#manifest/ids';
 import type { Button } from '#report/buttons';
@@ -71,8 +72,11 @@ export function restoreTabs({ log }: Pick<Services, 'log'>): Disposable {
     return owner && ('restore' in owner ? owner : owner.tabs).restore(tab, kept);
   };
   const deserializeWebviewPanel = async (tab: vscode.WebviewPanel, state: unknown) => {
-    if (!(await restore(tab, state).catch(error => log.error('Restoring a tab', error)))) {
-      const title = shortened(tab.title);
+    const title = shortened(tab.title);
+    if (isLaterVersion('tabs', state)) {
+      // The tab stays open, because closing it would erase its state.
+      void showInformationMessage(l10n.t("'{0}' is from a later version of etcdscope. Update etcdscope.", title));
+    } else if (!(await restore(tab, state).catch(error => log.error('Restoring a tab', error)))) {
       tab.dispose();
       void showInformationMessage(
         l10n.t("'{0}' could not be restored and was closed. Its connection may have been removed.", title),

@@ -5,18 +5,18 @@ import type { Disposable } from '#core/base/disposable';
 import { EtcdscopeError } from '#core/base/errors';
 import { keyScheme } from '#manifest/ids';
 import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
+import type { Stored } from '../../shared/editorStorage';
 import type { DocumentStates } from '../documentStates';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
-import type { OnceNotice } from '../onceNotice';
 import { isKeyDocument } from '../openDocuments';
 import type { EditPermissions } from './editPermissions';
 
 export interface EditingParts {
   readonly bases: DocumentStates;
   readonly fileSystem: Pick<KeyFileSystem, 'reload'>;
-  readonly notice: OnceNotice;
+  readonly notice: Stored<boolean | undefined>;
   /** For the editors of single entries. */
-  readonly entryNotice: OnceNotice;
+  readonly entryNotice: Stored<boolean | undefined>;
   readonly permissions: EditPermissions;
 }
 
@@ -46,14 +46,14 @@ export async function editDecryptedValue(
 
 /** Shows a warning until the user has accepted it once. @throws EtcdscopeError `cancelled` if the user declines. */
 export async function confirmOnce(
-  notice: OnceNotice,
+  isKnown: Stored<boolean | undefined>,
   { message, detail, button }: Record<'message' | 'detail' | 'button', string>,
 ): Promise<void> {
-  if (notice.isNeeded) {
+  if (!isKnown.read()) {
     if ((await showWarningMessage(message, { modal: true, detail }, button)) !== button) {
       throw new EtcdscopeError('cancelled');
     }
-    await notice.given();
+    await isKnown.write(true);
   }
 }
 
@@ -65,11 +65,11 @@ const firstLines = new vscode.Range(0, 0, 20, 0);
  * Explains the backup on the first edit of a Secret that is editable immediately: a new one, or one that is not
  * encrypted in etcd.
  */
-export function explainBackups(notice: OnceNotice): Disposable {
+export function explainBackups(isKnown: Stored<boolean | undefined>): Disposable {
   return vscode.workspace.onDidChangeTextDocument(({ document }) => {
-    const isEdited = isKeyDocument(document) && document.isDirty && notice.isNeeded;
+    const isEdited = isKeyDocument(document) && document.isDirty && !isKnown.read();
     if (isEdited && secretKind.test(document.getText(firstLines))) {
-      void notice.given();
+      void isKnown.write(true);
       void showInformationMessage(
         l10n.t(
           'VS Code keeps unsaved changes of this Secret in plaintext in your user profile. Save or revert the document to delete that copy.',

@@ -12,7 +12,7 @@ import { shortenedKey } from '#report/keyInput';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
-import type { Memory, Services } from '../../shared/services';
+import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { loadMessageType } from '../../shared/values/messageTypeSettings';
 import { toEncoding } from '../../shared/values/textEncoding';
@@ -24,8 +24,8 @@ import { bypassLines, connectionLineOf } from './saveLines';
 import { SaveWarning } from './saveWarning';
 
 /** Creates the saver of this window with its questions to the user. */
-export function createSaver({ atRest, connections, log }: Services, memory: Memory | undefined): DocumentSaver {
-  const warning = new SaveWarning(connections, memory);
+export function createSaver({ atRest, connections, log, storage }: Services): DocumentSaver {
+  const warning = new SaveWarning(connections, storage);
   const chooser = new EncryptionChooser(connections);
   return new DocumentSaver({
     askToReplace: createAskToReplace(connections, error => log.error('Reloading a document', error)),

@@ -1,36 +1,37 @@
 import * as l10n from '@vscode/l10n';
 import type { Remark } from '#capabilities/values/shared/remark';
-import { presentItems } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
+import { anyText } from '#core/base/shape';
 import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
-import type { Memory } from '../../shared/services';
+import type { EditorStorage, Stored } from '../../shared/editorStorage';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { bypassLines, connectionLineOf } from './saveLines';
 
-const memoryKey = 'savesPastApiServer';
 /** Maximum number of connections. The user is asked again about one that is evicted. */
 const maxRemembered = 200;
 
 /**
  * Explains, once per connection and window, what it means to bypass the Kubernetes API server. The user can turn the
- * question off permanently if there is a memory that stores this. If the endpoints of a connection change, the user is
- * asked again.
+ * question off permanently. If the endpoints of a connection change, the user is asked again.
  */
 export class SaveWarning {
   /** The names that {@link nameOf} returns. */
   private readonly warned = new Set<string>();
   /** The open questions by the same names. VS Code saves several documents at the same time. */
   private readonly questions = new Map<string, Promise<void>>();
+  private readonly allowed: Stored<readonly string[]>;
 
   constructor(
     private readonly connections: Pick<Connections, 'find'>,
-    private readonly memory: Memory | undefined,
-  ) {}
+    storage: EditorStorage,
+  ) {
+    this.allowed = storage.list('savesPastApiServer', anyText);
+  }
 
   isNeeded({ connectionId }: KeyTarget): boolean {
     const name = this.nameOf(connectionId);
-    return !this.warned.has(name) && !this.remembered().includes(name);
+    return !this.warned.has(name) && !this.allowed.read().includes(name);
   }
 
   /** Records that a different question has included the warning. */
@@ -57,7 +58,7 @@ export class SaveWarning {
         detail: [connectionLineOf(this.connections, connectionId), ...bypassLines(key, remarks)].join('\n'),
       },
       save,
-      ...presentItems([this.memory && never]),
+      never,
     );
     if (answer === undefined) {
       throw new EtcdscopeError('cancelled');
@@ -65,17 +66,12 @@ export class SaveWarning {
     const name = this.nameOf(connectionId);
     this.warned.add(name);
     if (answer === never) {
-      await this.memory?.update(memoryKey, [name, ...this.remembered()].slice(0, maxRemembered));
+      await this.allowed.write([name, ...this.allowed.read()].slice(0, maxRemembered));
     }
   }
 
   /** Returns the ID of the connection and its endpoints. */
   private nameOf(connectionId: string): string {
     return [connectionId, ...(this.connections.find(connectionId)?.configuration.endpoints ?? [])].join(' ');
-  }
-
-  private remembered(): readonly string[] {
-    const remembered = this.memory?.get<unknown>(memoryKey);
-    return Array.isArray(remembered) ? remembered.filter(id => typeof id === 'string') : [];
   }
 }

@@ -1,8 +1,7 @@
-import { isDeepStrictEqual } from 'node:util';
-import { isRecord } from '#core/base/collections';
+import { anyText, optional, record, type ShapeType } from '#core/base/shape';
 import type { HistoryMark } from '#core/etcd/historyMark';
 import { bigintFrom, markFrom, saveMark } from '../../shared/connections/savedMark';
-import type { Memory } from '../../shared/services';
+import type { EditorStorage, Stored } from '../../shared/editorStorage';
 import type { DocumentFacts } from '../opening/loadedDocument';
 import type { BaseRevision } from './baseRevision';
 
@@ -22,8 +21,16 @@ export interface SavedBase {
   readonly valueDigest: string | undefined;
 }
 
-const memoryKey = 'unsavedEdits';
 const maxBases = 100;
+const storedBase = record({
+  uri: anyText,
+  revision: anyText,
+  mark: record({}),
+  address: anyText,
+  form: anyText,
+  valueDigest: optional(anyText),
+});
+type StoredBase = ShapeType<typeof storedBase>;
 
 /**
  * The bases of the documents with unsaved changes, by URI. VS Code keeps their texts for each workspace, and so does
@@ -31,36 +38,36 @@ const maxBases = 100;
  */
 export class SavedBases {
   /** The newest is last. */
-  private readonly bases: Map<string, SavedBase>;
+  private readonly stored: Stored<readonly StoredBase[]>;
 
-  constructor(private readonly memory: Memory) {
-    const saved = memory.get<unknown>(memoryKey);
-    this.bases = new Map(Array.isArray(saved) ? saved.slice(-maxBases).flatMap(entryFrom) : []);
+  constructor(storage: EditorStorage) {
+    this.stored = storage.list('unsavedEdits', storedBase, ['uri']);
   }
 
   get(uri: string): SavedBase | undefined {
-    return this.bases.get(uri);
+    const saved = this.stored.read().find(each => each.uri === uri);
+    const revision = bigintFrom(saved?.revision);
+    const mark = markFrom(saved?.mark);
+    if (!saved || revision === undefined || !mark) {
+      return undefined;
+    }
+    return { revision, mark, address: saved.address, form: saved.form, valueDigest: saved.valueDigest };
   }
 
   /** Returns the URIs of the documents whose keys did not exist yet. */
   listNewKeys(): readonly string[] {
-    return [...this.bases].filter(([, { revision }]) => revision === 0n).map(([uri]) => uri);
+    return this.stored.read().flatMap(({ uri, revision }) => (revision === '0' ? uri : []));
   }
 
   /** @param base Undefined to remove it. */
   set(uri: string, base: SavedBase | undefined): void {
-    if (isDeepStrictEqual(base, this.bases.get(uri))) {
-      return;
+    const all = this.stored.read();
+    const own = base ? [{ uri, ...base, revision: String(base.revision), mark: saveMark(base.mark) }] : [];
+    if (JSON.stringify(own) !== JSON.stringify(all.filter(each => each.uri === uri))) {
+      const bases = [...all.filter(each => each.uri !== uri), ...own].slice(-maxBases);
+      // If this fails, a save in the next window asks.
+      this.stored.write(bases).then(undefined, () => undefined);
     }
-    this.bases.delete(uri);
-    if (base) {
-      this.bases.set(uri, base);
-    }
-    for (const oldest of [...this.bases.keys()].slice(0, -maxBases)) {
-      this.bases.delete(oldest);
-    }
-    // If this fails, a save in the next window asks.
-    this.memory.update(memoryKey, Array.from(this.bases, saveEntry)).then(undefined, () => undefined);
   }
 }
 
@@ -92,28 +99,4 @@ export function describeForm({ language, layers, isFormatted, managedFields, for
     type: messageType?.name,
     isTyped,
   });
-}
-
-function saveEntry([uri, { revision, mark, ...rest }]: readonly [string, SavedBase]): object {
-  return { uri, revision: String(revision), mark: saveMark(mark), ...rest };
-}
-
-function entryFrom(saved: unknown): [string, SavedBase][] {
-  if (!isRecord(saved)) {
-    return [];
-  }
-  const { uri, form, address } = saved;
-  const revision = bigintFrom(saved.revision);
-  const mark = markFrom(saved.mark);
-  if (
-    typeof uri !== 'string' ||
-    typeof form !== 'string' ||
-    typeof address !== 'string' ||
-    revision === undefined ||
-    !mark
-  ) {
-    return [];
-  }
-  const valueDigest = typeof saved.valueDigest === 'string' ? saved.valueDigest : undefined;
-  return [[uri, { revision, mark, address, form, valueDigest }]];
 }

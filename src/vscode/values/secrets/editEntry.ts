@@ -5,12 +5,12 @@ import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { dataEntriesOf } from '#core/kubernetes/dataEntries';
 import { isSecretObject } from '#core/kubernetes/secretValue';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
+import type { Stored } from '../../shared/editorStorage';
+import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import { nameOfDocument } from '../../shared/targets/documentTitle';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { revealedValues } from '../../shared/values/revealedValues';
-import type { DocumentServices } from '../documentServices';
-import type { OnceNotice } from '../onceNotice';
 import { readDecoded } from '../opening/readDecoded';
 import { shownEntry } from '../opening/renderDataEntry';
 import { confirmOnce, type EditingParts } from '../saving/backupNotice';
@@ -20,7 +20,7 @@ import { confirmOnce, type EditingParts } from '../saving/backupNotice';
  * @param name The name of the entry. If it is not a string, the user picks one.
  */
 export async function editEntry(
-  services: DocumentServices,
+  services: Services,
   { entryNotice, permissions }: EditingParts,
   given: unknown,
   name: unknown,
@@ -59,7 +59,7 @@ async function pickEntry(names: readonly string[]): Promise<string> {
  * Warns once that the text of an editor is not private.
  * @throws EtcdscopeError `cancelled` if the user declines.
  */
-async function explainEditors(notice: OnceNotice): Promise<void> {
+async function explainEditors(isKnown: Stored<boolean | undefined>): Promise<void> {
   const detail = [
     l10n.t("VS Code's chat and other extensions can read the text of an editor."),
     l10n.t(
@@ -67,5 +67,5 @@ async function explainEditors(notice: OnceNotice): Promise<void> {
     ),
   ].join('\n');
   const message = l10n.t('Open this value in plaintext in a text editor?');
-  await confirmOnce(notice, { message, detail, button: l10n.t('Open in Editor') });
+  await confirmOnce(isKnown, { message, detail, button: l10n.t('Open in Editor') });
 }

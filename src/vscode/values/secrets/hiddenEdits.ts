@@ -1,16 +1,20 @@
 import { randomBytes } from 'node:crypto';
 import * as vscode from 'vscode';
-import { isRecord } from '#core/base/collections';
 import { DisposableOwner } from '#core/base/disposable';
+import { anyText, count, list, optional, record, type ShapeType } from '#core/base/shape';
+import { storedFormats } from '#core/base/storedFormats';
 import { hasPlaceholder } from '#core/kubernetes/placeholders';
 import { containsSecret } from '#core/kubernetes/secretText';
-import type { Memory } from '../../shared/services';
+import type { EditorStorage, Stored } from '../../shared/editorStorage';
 import { revealedValues } from '../../shared/values/revealedValues';
 import type { DocumentStates } from '../documentStates';
 import { isKeyDocument, onDidCloseEditors, openDocuments } from '../openDocuments';
 
-const memoryKey = 'hiddenEdits';
-const version = 1;
+const storedEdits = record({
+  version: optional(count),
+  key: optional((value): value is string => anyText(value) && /^[\da-f]{64}$/.test(value)),
+  uris: optional(list(anyText, Number.POSITIVE_INFINITY)),
+});
 
 /**
  * Follows the unsaved texts with placeholders. VS Code restores them in the next window, which needs the same key to
@@ -21,20 +25,17 @@ export class HiddenEdits extends DisposableOwner {
   /** See `createPlaceholder`. */
   readonly placeholderKey: Uint8Array;
   private readonly uris: Set<string>;
-  /** The fields of a later version. */
-  private readonly others: object;
+  private readonly stored: Stored<ShapeType<typeof storedEdits> | undefined>;
 
   constructor(
-    private readonly memory: Memory,
+    storage: EditorStorage,
     private readonly bases: Pick<DocumentStates, 'baseOf'>,
   ) {
     super();
-    const saved = memory.get<unknown>(memoryKey);
-    const { key, uris, ...others } = isRecord(saved) ? saved : {};
-    const isKey = typeof key === 'string' && /^[\da-f]{64}$/.test(key);
-    this.placeholderKey = new Uint8Array(isKey ? Buffer.from(key, 'hex') : randomBytes(32));
-    this.uris = new Set(Array.isArray(uris) ? uris.map(String) : []);
-    this.others = others;
+    this.stored = storage.value('hiddenEdits', storedEdits);
+    const { key, uris } = this.stored.read() ?? {};
+    this.placeholderKey = new Uint8Array(key ? Buffer.from(key, 'hex') : randomBytes(32));
+    this.uris = new Set(uris);
     this.disposables.addAll(
       vscode.workspace.onDidOpenTextDocument(document => this.follow(document)),
       vscode.workspace.onDidChangeTextDocument(({ document }) => this.follow(document)),
@@ -71,13 +72,9 @@ export class HiddenEdits extends DisposableOwner {
     } else {
       this.uris.delete(uri);
     }
-    const saved = {
-      version,
-      ...this.others,
-      key: Buffer.from(this.placeholderKey).toString('hex'),
-      uris: [...this.uris],
-    };
+    const { version } = storedFormats.hiddenEdits;
+    const saved = { version, key: Buffer.from(this.placeholderKey).toString('hex'), uris: [...this.uris] };
     // If this fails, a save in the next window refuses the placeholders.
-    this.memory.update(memoryKey, this.uris.size > 0 ? saved : undefined).then(undefined, () => undefined);
+    this.stored.write(this.uris.size > 0 ? saved : {}).then(undefined, () => undefined);
   }
 }

@@ -6,12 +6,13 @@
 import { startsWithBytes } from '../../../base/bytes';
 import { EtcdscopeError } from '../../../base/errors';
 import { inertJson } from '../../../base/inertJson';
+import { storedFormats } from '../../../base/storedFormats';
 import { bytesFromKeyText, keyText } from '../../../keyspace/keyText';
 import type { DumpedKey } from '../../keyDump';
 import { createLineError } from './dumpedKeys';
 import type { DumpObject } from './jsonObjects';
 
-const currentVersion = 2;
+const currentVersion = storedFormats.export.version;
 
 interface Marks {
   /** Marks the first record. */

@@ -1,8 +1,9 @@
-import type * as vscode from 'vscode';
 import { isRecord } from '#core/base/collections';
 import type { Disposable } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
+import { anyText, list, optional, record, type Shape } from '#core/base/shape';
 import type { ConnectionConfiguration, LogSources } from '#report/connectionConfiguration';
+import type { EditorStorage, Stored } from '../../editorStorage';
 
 /** How to decrypt values that are encrypted at rest. Only the path of a configuration is stored, never its keys. */
 export type SnapshotKeys = Pick<ConnectionConfiguration, 'encryptionConfigurationFile' | 'kmsPlugins'>;
@@ -19,14 +20,12 @@ export interface SnapshotEntry extends SnapshotKeys {
 /** Maximum number of files in the view. If there are more, the file that was opened first is removed. */
 const maxOpen = 50;
 
-const memoryKey = 'openSnapshots';
-
 /** The snapshot files among the connections of this window. A reload restores the list without reading the files. */
 export class OpenSnapshots implements Disposable {
   private readonly changes = new Emitter<void>();
   readonly onDidChange = this.changes.event;
 
-  constructor(private readonly memory: vscode.Memento) {}
+  constructor(private readonly storage: EditorStorage) {}
 
   get configurations(): readonly ConnectionConfiguration[] {
     return this.entries().map(({ path, log, ...entry }) => ({
@@ -66,31 +65,28 @@ export class OpenSnapshots implements Disposable {
   }
 
   private entries(): readonly SnapshotEntry[] {
-    return snapshotEntries(this.memory.get(memoryKey));
+    return storedSnapshots(this.storage, 'openSnapshots').read();
   }
 
   private async write(entries: readonly SnapshotEntry[]): Promise<void> {
-    await this.memory.update(memoryKey, entries);
+    await storedSnapshots(this.storage, 'openSnapshots').write(entries);
     this.changes.fire();
   }
 }
 
-const isTextList = (value: unknown) => Array.isArray(value) && value.every(item => typeof item === 'string');
+const paths = list(anyText, Number.POSITIVE_INFINITY);
+const storedEntry: Shape<SnapshotEntry> = record({
+  id: anyText,
+  name: anyText,
+  path: anyText,
+  log: optional(record({ databases: paths, logs: paths })),
+  encryptionConfigurationFile: optional(anyText),
+  kmsPlugins: optional((value): value is Record<string, string> => isRecord(value) && paths(Object.values(value))),
+});
 
-/**
- * Returns the stored entries that have the current format. An earlier version of the extension may have written them.
- */
-export function snapshotEntries(remembered: unknown): readonly SnapshotEntry[] {
-  return Array.isArray(remembered) ? remembered.filter(isSnapshotEntry) : [];
-}
-
-function isSnapshotEntry(value: Record<string, unknown> | null): value is Record<string, unknown> & SnapshotEntry {
-  const { id, name, path, encryptionConfigurationFile = '', kmsPlugins = {}, log } = value ?? {};
-  return (
-    (log === undefined || (isRecord(log) && [log.databases, log.logs].every(isTextList))) &&
-    [id, name, path, encryptionConfigurationFile].every(field => typeof field === 'string') &&
-    typeof kmsPlugins === 'object' &&
-    kmsPlugins !== null &&
-    Object.values(kmsPlugins).every(socket => typeof socket === 'string')
-  );
+export function storedSnapshots(
+  storage: EditorStorage,
+  name: 'openSnapshots' | 'recentSnapshots',
+): Stored<readonly SnapshotEntry[]> {
+  return storage.list(name, storedEntry, ['id']);
 }
