@@ -1,5 +1,9 @@
 /** Generates docs/reference/stored-data.md from the catalog. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { type StoragePlace, storedFormats } from '#core/base/storedFormats';
+import { repositoryRoot } from '../repositoryRoot';
 import { joinPage } from './page';
 
 const places: Readonly<Record<StoragePlace, readonly [title: string, introduction: string]>> = {
@@ -47,10 +51,15 @@ You can use two releases side by side, or go back to an earlier one, because a r
 | The journal of a repair in a later version | It refuses the repair, and names the version of etcdscope that wrote the journal. |`;
 
 export function createStoredDataPage(): string {
+  const source = readFileSync(join(repositoryRoot, 'src/core/base/storedFormats.ts'), 'utf8');
+  const comments = new Map(
+    [...source.matchAll(/^ +'?([\w.-]+)'?: format\(.*?\), \/\/ (.+)$/gm)].map(([, name, text]) => [name, text]),
+  );
+  const contentOf = (name: string) => comments.get(name) ?? assert.fail(`Say in a comment what ${name} keeps.`);
   const sections = Object.entries(places).flatMap(([place, [title, text]]) => {
     const rows = Object.entries(storedFormats)
       .filter(([, format]) => format.place === place)
-      .map(([name, { version, content }]) => `| \`${name}\` | ${version} | ${content} |`);
+      .map(([name, { version }]) => `| \`${name}\` | ${version} | ${contentOf(name)} |`);
     return [`## ${title}`, text, ['| Format | Version | What is kept |', '|---|---|---|', ...rows].join('\n')];
   });
   return joinPage('Stored data', [introduction, ...sections]);
