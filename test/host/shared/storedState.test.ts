@@ -45,7 +45,6 @@ describe('what a release has stored in a window', () => {
     ({ connections } = servicesOver(store, log, prod));
   });
   after(async () => {
-    log?.dispose();
     store?.close();
     await setConnections(undefined);
     await etcd?.stop();
