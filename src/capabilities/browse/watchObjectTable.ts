@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { onAbort } from '#core/base/abortSignals';
 import { EtcdscopeError } from '#core/base/errors';
-import type { Freshness } from '#core/etcd/changeFollower';
+import type { Freshness } from '#core/etcd/liveFollower';
 import { LiveRows, type LiveScope, type RowChange } from '#core/etcd/liveRows';
 import { isFatalToConnection } from '#core/etcd/watchKeys';
 import type { ObjectCells } from '#core/inspection/objectCells';

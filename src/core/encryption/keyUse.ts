@@ -5,7 +5,7 @@ import { bytesFromText, latin1FromBytes } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
 import { EtcdscopeError } from '../base/errors';
 import { type KeyValue, laterRevision } from '../base/keyValue';
-import { ChangeFollower, type Freshness } from '../etcd/changeFollower';
+import { LiveFollower, type Freshness } from '../etcd/liveFollower';
 import type { Watchable, WatchEvent } from '../etcd/watchKeys';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { disjointSpans } from '../keyspace/spans';
@@ -302,7 +302,7 @@ export async function followKeyUse(store: KeyspaceReader & Watchable, options: F
       onChange(() => current.report(freshness));
     }
   };
-  const follower = new ChangeFollower(publish);
+  const follower = new LiveFollower(publish);
   const following = follower.follow({
     store,
     spans: disjointSpans(prefixes),

@@ -15,7 +15,7 @@ import { canReadAny } from '../keyspace/readableKeyspace';
 import { type ListedKeys, readKeys, type ValueBudget } from '../keyspace/readKeys';
 import { isInSpans, type Span } from '../keyspace/spans';
 import { walkSpans } from '../keyspace/walkValues';
-import { ChangeFollower, type Freshness } from './changeFollower';
+import { LiveFollower, type Freshness } from './liveFollower';
 import type { Watchable, WatchEvent } from './watchKeys';
 
 export interface LiveRow<Cells> {
@@ -68,7 +68,7 @@ export class LiveRows<Cells> implements Disposable {
   private readonly known = new Map<string, LiveRow<Cells>>();
   private readonly changes = new Emitter<readonly RowChange<Cells>[]>();
   private pendingChanges: RowChange<Cells>[] = [];
-  private readonly follower = new ChangeFollower(() => this.publish());
+  private readonly follower = new LiveFollower(() => this.publish());
   private currentRevision = 0n;
   private lastReadRevision = 0n;
   private hasMoreKeys = false;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText as bytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
-import type { Freshness } from '#core/etcd/changeFollower';
+import type { Freshness } from '#core/etcd/liveFollower';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { LiveRows } from '#core/etcd/liveRows';
 import { openEtcd } from '#core/etcd/openEtcd';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Freshness, PollReason } from '#core/etcd/changeFollower';
+import type { Freshness, PollReason } from '#core/etcd/liveFollower';
 import { errorSummary } from '#report/errors/errorSentences';
 import { durationText } from '#report/messageText';
 

@@ -9,7 +9,7 @@ import type { Disposable } from '#core/base/disposable';
 import { hasCode, isOutage } from '#core/base/errors';
 import { nextKey, prefixRange } from '#core/base/keyRange';
 import { laterRevision } from '#core/base/keyValue';
-import { ChangeFollower, type Freshness } from '#core/etcd/changeFollower';
+import { LiveFollower, type Freshness } from '#core/etcd/liveFollower';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import { LiveRows } from '#core/etcd/liveRows';
 import { isFatalToConnection } from '#core/etcd/watchKeys';
@@ -87,7 +87,7 @@ export class LiveFavorites {
     let lastWrite = 0n;
     /** All writes up to this revision have been searched. */
     let searchedUpTo = 0n;
-    const follower = new ChangeFollower(freshness => {
+    const follower = new LiveFollower(freshness => {
       if (this.showFreshness(row, freshness)) {
         changed(row);
       }

@@ -7,7 +7,7 @@ import { detailsOfPlainKey, type ObjectDetails, openDetails } from '#capabilitie
 import { compareBytes, emptyBytes } from '#core/base/bytes';
 import { nextKey } from '#core/base/keyRange';
 import type { KeyValue } from '#core/base/keyValue';
-import type { Freshness } from '#core/etcd/changeFollower';
+import type { Freshness } from '#core/etcd/liveFollower';
 import { LiveRows } from '#core/etcd/liveRows';
 import type { Watchable } from '#core/etcd/watchKeys';
 import { keyText } from '#core/keyspace/keyText';

@@ -3,7 +3,7 @@ import type { ColumnPath } from '#capabilities/browse/shared/valueColumns';
 import type { SearchGap } from '#capabilities/browse/shared/valueRows';
 import { currentStore } from '#capabilities/source';
 import { DisposableOwner } from '#core/base/disposable';
-import type { Freshness } from '#core/etcd/changeFollower';
+import type { Freshness } from '#core/etcd/liveFollower';
 import { LiveRows, type RowChange } from '#core/etcd/liveRows';
 import { type Cell, cellText, formatKubectlDuration } from '#core/kubernetes/tableCells';
 import { noneCell } from '#core/kubernetes/tableLayout';

@@ -1,5 +1,5 @@
 import { equalBytes } from '#core/base/bytes';
-import { ChangeFollower, type Freshness } from '#core/etcd/changeFollower';
+import { LiveFollower, type Freshness } from '#core/etcd/liveFollower';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import { isFatalToConnection } from '#core/etcd/watchKeys';
 import type { Services } from '../services';
@@ -15,7 +15,7 @@ const pace = { minPause: 2000, factor: 5, maxRetryPause: 5000 };
 /** Watches the key that a view shows, because other clients write it too. */
 export class KeyFollower {
   private watched: { readonly store: EtcdReader; readonly key: Uint8Array } | undefined;
-  private readonly follower = new ChangeFollower(freshness => this.noteFreshness(freshness));
+  private readonly follower = new LiveFollower(freshness => this.noteFreshness(freshness));
   private timer: NodeJS.Timeout | undefined;
   private staleTimer: NodeJS.Timeout | undefined;
 

@@ -60,7 +60,7 @@ interface Watching {
   reason: PollReason | undefined;
 }
 
-export class ChangeFollower implements Disposable {
+export class LiveFollower implements Disposable {
   private run: AbortController | undefined;
   private readAt: number | undefined;
   private state: Freshness = { kind: 'reading' };
