@@ -19,11 +19,6 @@ export function pause(milliseconds: number, signal: AbortSignal | undefined): Pr
   });
 }
 
-/** Returns the milliseconds to wait: none without a failure, `first` after one, and twice as many after each further one. */
-export function backoffPause(failures: number, first: number, max: number): number {
-  return failures < 1 ? 0 : Math.min(first * 2 ** (failures - 1), max);
-}
-
 /** The options of a call to one member, which always has a timeout. */
 export interface MemberCallOptions extends CallOptions {
   /** The time limit for the whole call, including the connection setup. After it, `call.timeout` is thrown. */

@@ -5,7 +5,7 @@ import { bytesFromText, latin1FromBytes } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
 import { EtcdscopeError } from '../base/errors';
 import { type KeyValue, laterRevision } from '../base/keyValue';
-import { LiveFollower, type Freshness } from '../etcd/liveFollower';
+import { type Freshness, LiveFollower } from '../etcd/liveFollower';
 import type { Watchable, WatchEvent } from '../etcd/watchKeys';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { disjointSpans } from '../keyspace/spans';

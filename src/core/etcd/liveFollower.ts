@@ -6,9 +6,10 @@
  * polling.
  */
 
+import { backoffPause } from '../base/backoff';
 import type { Disposable } from '../base/disposable';
 import { isOutage, throwIfAborted } from '../base/errors';
-import { backoffPause, pause } from '../base/timers';
+import { pause } from '../base/timers';
 import { followSpans, type WatchedKeys } from './internal/live/followSpans';
 import { isFatalToConnection, type Watchable } from './watchKeys';
 

@@ -15,7 +15,7 @@ import { canReadAny } from '../keyspace/readableKeyspace';
 import { type ListedKeys, readKeys, type ValueBudget } from '../keyspace/readKeys';
 import { isInSpans, type Span } from '../keyspace/spans';
 import { walkSpans } from '../keyspace/walkValues';
-import { LiveFollower, type Freshness } from './liveFollower';
+import { type Freshness, LiveFollower } from './liveFollower';
 import type { Watchable, WatchEvent } from './watchKeys';
 
 export interface LiveRow<Cells> {

@@ -3,9 +3,9 @@
  * because its process runs.
  */
 
+import { backoffPause } from '#core/base/backoff';
 import { getOrCreate } from '#core/base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
-import { backoffPause } from '#core/base/timers';
 import type { Endpoint } from '#core/etcd/endpoint';
 import type { LocalAddress, Route, Transport } from '#core/etcd/transport';
 import { type Destination, maxStartMilliseconds, programError } from './tunnelPrograms';

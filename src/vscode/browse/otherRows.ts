@@ -4,8 +4,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasGap } from '#capabilities/sourceGaps';
+import { backoffPause } from '#core/base/backoff';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '#core/base/errors';
-import { backoffPause } from '#core/base/timers';
 import type { Connection } from '../shared/connections/connection';
 import type { Log } from '../shared/log';
 import type { ConnectionTree } from './connectionTree';

@@ -2,9 +2,9 @@
 
 import { Client, type ClientOptions, connectivityState, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import { onAbort, withSignal } from '../../base/abortSignals';
+import { backoffPause } from '../../base/backoff';
 import { getOrCreate } from '../../base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../../base/errors';
-import { backoffPause } from '../../base/timers';
 import type { Endpoint } from '../endpoint';
 import { addressOf, type Target, type Transport } from '../transport';
 import { Link, pingInterval } from './link';

@@ -8,8 +8,8 @@ import type { AtRestValues } from '#capabilities/encryption/shared/atRestValues'
 import type { SecretsReading } from '#capabilities/encryption/shared/secretsReading';
 import type { Disposable } from '#core/base/disposable';
 import { isEtcdscopeError, isOutage } from '#core/base/errors';
-import type { Freshness } from '#core/etcd/liveFollower';
 import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { Freshness } from '#core/etcd/liveFollower';
 import { hasPage } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';
 import { updateFavoriteRows } from '../favorites/favoriteRows';

@@ -1,8 +1,8 @@
 import { type Protection, refuseIfReadOnly, withProtection } from '#capabilities/protection';
+import { backoffPause } from '#core/base/backoff';
 import { type Disposable, toDisposable } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 import { EtcdscopeError, hasCode, throwIfUnanswered } from '#core/base/errors';
-import { backoffPause } from '#core/base/timers';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { ClusterCondition } from '#core/health/clusterCondition';
 import type { ClusterFacts } from '#core/health/healthFacts';

@@ -1,6 +1,6 @@
 import { equalBytes } from '#core/base/bytes';
-import { LiveFollower, type Freshness } from '#core/etcd/liveFollower';
 import type { EtcdReader } from '#core/etcd/etcdReader';
+import { type Freshness, LiveFollower } from '#core/etcd/liveFollower';
 import { isFatalToConnection } from '#core/etcd/watchKeys';
 import type { Services } from '../services';
 import type { KeyTarget } from './keyTarget';

@@ -2,8 +2,9 @@
  * Watches a cluster through consecutive streams, so that the consumer receives one uninterrupted sequence of events.
  */
 
+import { backoffPause } from '../../../base/backoff';
 import { type ErrorCode, type EtcdscopeError, isEtcdscopeError } from '../../../base/errors';
-import { backoffPause, pause } from '../../../base/timers';
+import { pause } from '../../../base/timers';
 import type { WatchOptions, WatchUpdate } from '../../watchKeys';
 import type { Cluster } from '../cluster';
 import { isLearnerRefusal } from '../translateError';
