@@ -131,7 +131,7 @@ const extension = {
     program: 'src/cli/program.ts',
     folderGuard: 'src/folderGuard.ts',
     // The thread that parses long texts. It shares the schema of Kubernetes, which is a fifteenth of the package.
-    kubernetesThread: 'src/core/kubernetes/internal/thread/textWorker.ts',
+    kubernetesThread: 'src/core/values/internal/thread/textWorker.ts',
     // The threads that share the values of a large walk.
     valuesThread: 'src/core/inspection/internal/threads/valuesWorker.ts',
   },
@@ -236,13 +236,13 @@ const core = {
 };
 
 /**
- * The code of the threads of core/snapshot. It is found by this name, wherever the rest of that folder was bundled to,
+ * The code of the threads that read snapshots and logs. It is found by this name, wherever core/snapshot was bundled to,
  * and loads nothing else. @type {import('esbuild').BuildOptions}
  */
 const snapshotThread = {
   ...bundle,
   treeShaking: production,
-  entryPoints: { snapshot: 'src/core/snapshot/internal/jobs/snapshotWorker.ts' },
+  entryPoints: { snapshot: 'src/core/rebuild/internal/snapshotWorker.ts' },
   format: 'cjs',
   outdir: 'dist',
   metafile: production,

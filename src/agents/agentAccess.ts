@@ -1,5 +1,5 @@
 import { isRecord } from '#core/base/collections';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { type ClusterMatch, type Membership, matchCluster } from '#sources/protection/matchCluster';
 import type { SettingsFile } from '#sources/settings/userSettings';
 

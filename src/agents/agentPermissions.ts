@@ -5,7 +5,7 @@
 
 import { isRecord } from '#core/base/collections';
 import { readRecord, recordPath, updateRecord } from '#core/base/stateRecords';
-import { type ConnectionConfiguration, describeAddress } from '#report/connectionConfiguration';
+import { type ConnectionConfiguration, describeAddress } from '#core/connections/connectionConfiguration';
 import { agentsMayUse, namedAccess } from './agentAccess';
 
 /** The setting `etcdscope.agents.connections`, and where it is from. */

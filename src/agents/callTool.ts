@@ -14,7 +14,7 @@ import { type Host, runCapability } from '#capabilities/runCapability';
 import type { Source } from '#capabilities/source';
 import { isRecord, presentItems } from '#core/base/collections';
 import { count } from '#core/base/shape';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { plainSentence } from '#report/errors/plainSentence';
 import { shortened } from '#report/messageText';
 import { describeUnidentified } from '#report/protectionTexts';

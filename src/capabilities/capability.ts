@@ -4,11 +4,11 @@
  */
 
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '#core/base/shape';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
 import type { InspectionReadOptions } from '#core/inspection/inspect';
 import type { AuditLog } from '#core/kubernetes/auditLog';
 import type { Button } from '#report/buttons';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { ReportView } from '#report/reportView';
 import type { BackupAccess, BackupSource } from './backups/check/backupAccess';
 import type { Completeness } from './completeness';

@@ -3,7 +3,7 @@
 import { bytesFromText } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { shellWord } from '#core/base/shellQuoting';
-import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
 import { prefixFromInput } from '#report/keyInput';
 import type { InputField } from './capability';
 

@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { isRecord } from '#core/base/collections';
-import type { ConcealedValue } from '#core/kubernetes/concealValue';
-import { concealFromAgent, fingerprint } from '#core/kubernetes/fingerprints';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { isSecretPath } from '#core/kubernetes/secretNames';
-import { replaceOpaque, SecretCopies } from '#core/kubernetes/secretText';
-import { concealInThread } from '#core/kubernetes/textThread';
+import { isSecretPath } from '#core/secrets/secretNames';
+import { replaceOpaque, SecretCopies } from '#core/secrets/secretText';
+import type { ConcealedValue } from '#core/values/concealValue';
+import { concealFromAgent, fingerprint } from '#core/values/fingerprints';
+import { concealInThread } from '#core/values/textThread';
 import type { Button } from '#report/buttons';
 import type { ReportView } from '#report/reportView';
 

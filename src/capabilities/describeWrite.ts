@@ -1,16 +1,16 @@
 /** Says what a write has changed, and hides what the front end hides. */
 
 import { presentItems } from '#core/base/collections';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
-import { haveSameContent } from '#core/kubernetes/compressedStorage';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
+import { haveSameContent } from '#core/values/compressedStorage';
 import {
   type DescribedChange,
   type DescribeOptions,
   describeChange,
   describeDecryptedChange,
-} from '#core/kubernetes/describeChange';
-import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { findUnnamedFields } from '#core/kubernetes/unnamedFields';
+} from '#core/values/describeChange';
+import { findUnnamedFields } from '#core/values/unnamedFields';
 import type { RunContext } from './capability';
 
 /**

@@ -1,6 +1,6 @@
 import { type ErrorFacts, EtcdscopeError, isEtcdscopeError } from '#core/base/errors';
+import type { ConnectionKey } from '#core/connections/connectionConfiguration';
 import { keyText } from '#core/keyspace/keyText';
-import type { ConnectionKey } from '#report/connectionConfiguration';
 
 /** Adds the key and the connection to the facts of an error, so that its message can name them. */
 export function errorAbout(

@@ -8,12 +8,12 @@ import { bytesFromText } from '#core/base/bytes';
 import { throwIfUnanswered } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions, KeyValue } from '#core/base/keyValue';
+import { timeAt } from '#core/formats/json';
 import { BatchedReader } from '#core/keyspace/batchedReader';
 import { type KeyspaceReader, maxRangesTogether } from '#core/keyspace/keyspaceReader';
 import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { timeAt } from '#core/kubernetes/json';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeValue } from '#core/values/decodeValue';
 import { knownRegistries } from './knownRegistries';
 
 /**

@@ -1,8 +1,7 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import type { LeftOutReason } from '#core/snapshot/backupParts';
-import { type BackupChain } from '#core/snapshot/backupParts';
-import { listLeftOutParts } from '#core/snapshot/rebuildAccount';
+import { listLeftOutParts } from '#core/rebuild/rebuildAccount';
+import type { BackupChain, LeftOutReason } from '#core/snapshot/backupParts';
 import { firstNames, nameText, numberText } from '#report/messageText';
 
 const maxNamed = 3;

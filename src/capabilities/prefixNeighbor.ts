@@ -4,9 +4,9 @@ import * as l10n from '@vscode/l10n';
 import { bytesFromText, concatBytes, equalBytes, startsWithBytes } from '#core/base/bytes';
 import { nextKey, prefixEnd, prefixRange } from '#core/base/keyRange';
 import type { CallOptions } from '#core/base/keyValue';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { delimitersFrom } from '#core/keyspace/delimiters';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { quoted } from '#report/keyInput';
 
 interface Keyspace {

@@ -1,7 +1,7 @@
 /** The marks read-only and production that a cluster has from other connections, and what follows from them. */
 
 import { EtcdscopeError } from '#core/base/errors';
-import type { ConnectionConfiguration, ProtectionDoubt } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration, ProtectionDoubt } from '#core/connections/connectionConfiguration';
 
 type InheritedMarks = Pick<ConnectionConfiguration, 'production' | 'readOnly' | 'protectedBy'>;
 

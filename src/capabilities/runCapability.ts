@@ -2,9 +2,9 @@
 
 import { isRecord } from '#core/base/collections';
 import { EtcdscopeError, hasCode } from '#core/base/errors';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { AuditLog } from '#core/kubernetes/auditLog';
 import type { Button } from '#report/buttons';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { longReplaySentence } from '#report/longReplaySentence';
 import { Answer } from './answer';
 import { auditLogNotes } from './auditLogNotes';

@@ -1,7 +1,7 @@
 import { bytesFromText } from '#core/base/bytes';
 import { throwIfUnanswered } from '#core/base/errors';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { textAt } from '#core/kubernetes/json';
+import { textAt } from '#core/formats/json';
+import { decodeValue } from '#core/values/decodeValue';
 import { knownRegistries } from './knownRegistries';
 import type { Source } from './source';
 

@@ -2,15 +2,15 @@
  * What capabilities read: an open cluster, snapshot or write-ahead log. `src/sources` opens them for all front ends.
  */
 
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { HeldStates } from '#core/keyspace/heldStates';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import { ReadableKeyspace, WritableKeys } from '#core/keyspace/readableKeyspace';
+import type { RebuildSource } from '#core/rebuild/rebuildSnapshot';
 import type { BackupMoment } from '#core/snapshot/backupParts';
-import type { RebuildSource } from '#core/snapshot/rebuildSnapshot';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { WriteAheadLog } from '#core/wal/writeAheadLog';
 
 export type Source = ClusterSource | FileSource;
 export type FileSource = SnapshotSource | WalSource;

@@ -6,8 +6,8 @@
 import { emptyBytes } from '#core/base/bytes';
 import { isInRange, prefixRange, reachesRangeEnd } from '#core/base/keyRange';
 import { isIncompleteAt } from '#core/keyspace/keyspaceReader';
-import { type BackupChain } from '#core/snapshot/backupParts';
-import { listLeftOutParts } from '#core/snapshot/rebuildAccount';
+import { listLeftOutParts } from '#core/rebuild/rebuildAccount';
+import type { BackupChain } from '#core/snapshot/backupParts';
 import type { Corruption, Source } from './source';
 
 /**

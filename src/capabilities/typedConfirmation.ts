@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { keyText } from '#core/keyspace/keyText';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { keysText } from '#report/messageText';
 import { describeDoubt } from '#report/protectionTexts';
 import { listNamesToConfirm, mayBeProduction } from './protection';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
 import { compressionProblemText } from '#report/compressedTexts';
 
 /** Returns why a value cannot be shown as a whole; undefined if it can. A text can, even if it is no valid JSON. */

@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
-import type { UnnamedField } from '#core/kubernetes/unnamedFields';
+import type { UnnamedField } from '#core/values/unnamedFields';
 import { quoted } from '#report/keyInput';
 import { nameText, numberText, shortened } from '#report/messageText';
 

@@ -6,7 +6,7 @@ import { addAbortSignal } from 'node:stream';
 import type { NodeFindings, RunContext, Sources } from '#capabilities/capability';
 import { presentItems } from '#core/base/collections';
 import { throwIfAborted } from '#core/base/errors';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { readLogin } from '#sources/etcdctl/givenCluster';
 import type { ProbeOptions } from '#sources/nodes/runProbe';
 import { passwordFor, readGivenForTunnel } from './etcdctlOptions';

@@ -5,7 +5,7 @@ import type { AnyCapability } from '#capabilities/capability';
 import type { OutputFile } from '#capabilities/outputFile';
 import { bytesFromText } from '#core/base/bytes';
 import { checkReplaceable } from '#core/base/partialFiles';
-import { writeYaml } from '#core/kubernetes/writeYaml';
+import { writeYaml } from '#core/formats/writeYaml';
 import type { AnyReport } from '#report/reportView';
 import { jsonText } from '#report/writers/dataFormats';
 import { htmlOfReport } from '#report/writers/reportHtml';

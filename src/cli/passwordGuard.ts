@@ -1,4 +1,4 @@
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { shortened } from '#report/messageText';
 import { type PasswordQuestion, permitPassword } from '#sources/permitPassword';
 import { type Terminal, UsageError } from './terminal';

@@ -5,8 +5,8 @@
 
 import { resolve } from 'node:path';
 import { firstMatchingAnswer } from '#core/base/concurrency';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { parseEndpoints } from '#core/etcd/endpoint';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { shortened } from '#report/messageText';
 import {
   defaultEndpoint,

@@ -1,10 +1,12 @@
 /**
- * The public API of `core`: what the extension, the benchmarks and outside checks call. Built alone to dist/core.cjs.
+ * What the tests, the benchmarks and other programs call in `core`. Built alone to dist/core.cjs. The extension and the
+ * command line import the modules directly.
  */
 
 // With this, the bundle can run as its own thread if it is copied without its folder.
-import './snapshot/internal/jobs/snapshotWorker';
+import './rebuild/internal/snapshotWorker';
 
+export type { Problem, ProblemCode } from './base/decodingProblem';
 export { type ErrorCode, type ErrorFacts, EtcdscopeError, hasCode, isEtcdscopeError } from './base/errors';
 export type { KeyRange } from './base/keyRange';
 export { endOfKeyspace, nextKey, prefixEnd, prefixRange } from './base/keyRange';
@@ -59,13 +61,24 @@ export type { TlsOptions } from './etcd/tlsOptions';
 export type { LocalAddress, Route, Transport } from './etcd/transport';
 export type { WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from './etcd/watchKeys';
 export { type WatchKeysOptions, watchKeys } from './etcd/watchKeys';
+export {
+  EditError,
+  type EditProblem,
+  type EditProblemCode,
+  type ExpectedType,
+  isEditError,
+} from './formats/editError';
+export { isJsonObject, type JsonObject, type JsonValue } from './formats/json';
+export { type LayerKind, layersText } from './formats/layer';
+export { bytesFromNotation, type Notation, textOfBytes } from './formats/notation';
+export type { EditLanguage } from './formats/readYamlText';
+export { type HexOptions, renderHex } from './formats/renderHex';
 export { collectFacts } from './health/collectFacts';
 export { collectMembers } from './health/collectMembers';
 export { evaluateHealth } from './health/evaluateHealth';
 export type { ClusterFacts, HealthFacts, MemberFacts } from './health/healthFacts';
 export type { HealthReport } from './health/healthReport';
 export { defaultThresholds, type HealthThresholds } from './health/thresholds';
-export type { ChangeTimeline } from './inspection/changeTimeline';
 export { differenceHistory } from './inspection/differenceHistory';
 export { exportKeys } from './inspection/exportKeys';
 export { findLeftovers } from './inspection/findLeftovers';
@@ -73,7 +86,6 @@ export { type Inspection, inspect } from './inspection/inspect';
 export { measureSpace } from './inspection/measureSpace';
 export { searchValues } from './inspection/searchValues';
 export { storedVersions } from './inspection/storedVersions';
-export { whatChanged } from './inspection/whatChanged';
 export type { DifferenceKind, KeyDifference, KeyNumbers } from './keyspace/compareKeyspaces';
 export { type CompareOptions, type CompareProgress, compareKeyspaces } from './keyspace/compareKeyspaces';
 export { countKeys } from './keyspace/countKeys';
@@ -88,37 +100,15 @@ export { findLocks, type Lock, type Locks } from './keyspace/locks';
 export type { KeyPermission } from './keyspace/readableKeyspace';
 export { sampleKeys } from './keyspace/sampleKeys';
 export { searchKeys } from './keyspace/searchKeys';
-export { corruptedAt } from './kubernetes/corruptedValue';
 export type { AtRestNames, DecodedValue, UnknownField, ValueFormat } from './kubernetes/decodedValue';
-export { decodeValue, decodeValueMetadata } from './kubernetes/decodeValue';
-export type { Problem, ProblemCode } from './kubernetes/decodingProblem';
-export {
-  type ChangedValue,
-  type DescribedChange,
-  type DescribeOptions,
-  describeChange,
-  describeDecryptedChange,
-  type ValueChange,
-} from './kubernetes/describeChange';
-export {
-  EditError,
-  type EditProblem,
-  type EditProblemCode,
-  type ExpectedType,
-  isEditError,
-} from './kubernetes/editError';
+export { type EditOptions, encodeEdit, encodeNew } from './kubernetes/encodeEdit';
 export type { FieldChange } from './kubernetes/fieldChange';
 export { type FieldChanges, isCompanion, isRestart } from './kubernetes/fieldChanges';
 export { hasLostLastFinalizer, hasLostNamespaceFinalizer } from './kubernetes/finalizers';
 export type { Creation } from './kubernetes/internal/create/createdObject';
-export { type EditOptions, encodeEdit, encodeNew } from './kubernetes/internal/encode/encodeEdit';
-export type { EditLanguage } from './kubernetes/internal/encode/readYamlText';
-export { type LayerKind, layersText } from './kubernetes/internal/layers/layer';
-export { isJsonObject, type JsonObject, type JsonValue } from './kubernetes/json';
 export { type Manifest, ManifestList, manifestOf, type Omission, type OmissionReason } from './kubernetes/manifests';
 export { type MergedChanges, mergeChanges } from './kubernetes/mergeChanges';
 export { definedType, newObjectText } from './kubernetes/newObjectText';
-export { bytesFromNotation, type Notation, textOfBytes } from './kubernetes/notation';
 export type { Envelope } from './kubernetes/objectEnvelope';
 export {
   describeGroupedKey,
@@ -151,12 +141,8 @@ export {
   registryPrefixes,
   resourceNameOf,
 } from './kubernetes/registryPath';
-export { type HexOptions, renderHex } from './kubernetes/renderHex';
 export { type RenderOptions, renderJson, renderYaml } from './kubernetes/renderValue';
 export { knownKinds } from './kubernetes/schema';
-export { decodeContent, isTooLargeToUnpack, packLike, packValue, unpackValue } from './kubernetes/unpackValue';
-export { parseFieldQuery } from './kubernetes/valueQuery';
-export type { WireField } from './kubernetes/wireStructure';
 export { type FieldManager, type WriteOrigin, type WrittenValue, writeOrigin } from './kubernetes/writeOrigin';
 export { checkPlan } from './operations/awaitCluster';
 export {
@@ -193,14 +179,14 @@ export {
   saveSnapshot,
 } from './operations/saveSnapshot';
 export { snapshotSources } from './operations/snapshotSources';
+export type { WireField } from './protobuf/wireStructure';
+export { rebuildSnapshot } from './rebuild/rebuildSnapshot';
+export { undoOf } from './restoration/undo';
 export type { DamagedPage, DamageReason, DamageReport } from './snapshot/damageReport';
 export { metaPagesEnd, readDatabaseLayout } from './snapshot/databaseLayout';
 export { findDatabase } from './snapshot/findDatabase';
 export type { EventOptions, SnapshotEvent } from './snapshot/internal/indexedStore';
-export type { EntryGap } from './snapshot/internal/wal/logEntries';
 export { describeSnapshot, openForReading, openSnapshot, snapshotStatus } from './snapshot/openSnapshot';
-export { openWriteAheadLog, type WriteAheadLogOptions } from './snapshot/openWriteAheadLog';
-export { rebuildSnapshot } from './snapshot/rebuildSnapshot';
 export { type JobOptions, runInThread } from './snapshot/runJob';
 export type {
   SnapshotAlarm,
@@ -213,7 +199,22 @@ export type {
 } from './snapshot/snapshotDescription';
 export { type DigestState, digestBytes } from './snapshot/snapshotDigest';
 export type { SnapshotStore } from './snapshot/snapshotStore';
-export type { DatedRevision, LogReport, WriteAheadLog } from './snapshot/writeAheadLog';
+export { corruptedAt } from './values/corruptedValue';
+export { decodeValue, decodeValueMetadata } from './values/decodeValue';
+export {
+  type ChangedValue,
+  type DescribedChange,
+  type DescribeOptions,
+  describeChange,
+  describeDecryptedChange,
+  type ValueChange,
+} from './values/describeChange';
+export { decodeContent, isTooLargeToUnpack, packLike, packValue, unpackValue } from './values/unpackValue';
+export { parseFieldQuery } from './values/valueQuery';
+export type { EntryGap } from './wal/internal/logEntries';
+export { openWriteAheadLog, type WriteAheadLogOptions } from './wal/openWriteAheadLog';
+export type { DatedRevision, LogReport, WriteAheadLog } from './wal/writeAheadLog';
+export type { ChangeTimeline } from './why/changeTimeline';
+export { whatChanged } from './why/whatChanged';
 export { applyChanges, type ChangeReport } from './writes/applyChanges';
 export { type ChangePlan, type DesiredKey, planChanges } from './writes/changePlan';
-export { undoOf } from './writes/undo';

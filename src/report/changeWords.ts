@@ -2,11 +2,11 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import type { AuditUser } from '#core/kubernetes/auditLog';
 import type { AtRestNames } from '#core/kubernetes/decodedValue';
-import type { DescribedChange, ValueChange } from '#core/kubernetes/describeChange';
 import type { FieldChange } from '#core/kubernetes/fieldChange';
 import type { FieldChanges } from '#core/kubernetes/fieldChanges';
 import { isCompanion, isRestart } from '#core/kubernetes/fieldChanges';
 import type { FieldManager, WriteOrigin } from '#core/kubernetes/writeOrigin';
+import type { DescribedChange, ValueChange } from '#core/values/describeChange';
 import { nameText, numberText, shortened } from './messageText';
 
 /** The maximum number of fields that a row names. */

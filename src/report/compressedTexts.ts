@@ -1,7 +1,7 @@
 /** What all front ends say about a compressed object that cannot be unpacked. */
 
 import * as l10n from '@vscode/l10n';
-import type { Problem } from '#core/kubernetes/decodingProblem';
+import type { Problem } from '#core/base/decodingProblem';
 
 /** Returns undefined for any other problem. */
 export function compressionProblemText(problem: Problem | undefined): string | undefined {

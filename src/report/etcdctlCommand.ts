@@ -2,7 +2,7 @@ import { groupBy } from '#core/base/collections';
 import { usesPowerShell } from '#core/base/localShell';
 import { listRoutes, parseRoute } from '#core/base/routeName';
 import { shellWord } from '#core/base/shellQuoting';
-import { type ConnectionConfiguration, sshHosts } from './connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
 
 /**
  * For commands that rewrite or compact a database: by default, etcdctl gives up after five seconds while the member

@@ -1,7 +1,7 @@
-import { declaredSize } from '#core/kubernetes/compressedStorage';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { textAt } from '#core/kubernetes/json';
+import { textAt } from '#core/formats/json';
 import { shownMessage } from '#core/kubernetes/shownValue';
+import { declaredSize } from '#core/values/compressedStorage';
+import { decodeValue } from '#core/values/decodeValue';
 
 /** The maximum size of an Event that is decoded, in bytes. Those of Kubernetes have about 1 KiB. */
 const maxEventBytes = 16 * 1024;

@@ -1,7 +1,7 @@
 /** What a person is told if etcdscope could not find out whether a cluster is protected. */
 
 import * as l10n from '@vscode/l10n';
-import type { ProtectionDoubt } from './connectionConfiguration';
+import type { ProtectionDoubt } from '#core/connections/connectionConfiguration';
 import { shortened } from './messageText';
 
 /** Returns the sentences that name the reason for a doubt, and the strictest mark that could apply. */

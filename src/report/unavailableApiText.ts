@@ -1,6 +1,6 @@
 /** The words for an aggregated API that is down. The health check and the search for leftovers use the same ones. */
 import * as l10n from '@vscode/l10n';
-import type { UnavailableApi } from '#core/kubernetes/apiServices';
+import type { UnavailableApi } from '#core/health/apiServices';
 import { isSafeForKubectl } from '#core/kubernetes/kubectlCommands';
 import { nameText } from './messageText';
 

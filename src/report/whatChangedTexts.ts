@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { formatLeaseId } from '#core/base/keyValue';
 import { visibleText } from '#core/base/visibleText';
+import { keyText } from '#core/keyspace/keyText';
 import type {
   ChangeTimeline,
   TimelineCause,
@@ -13,8 +14,7 @@ import type {
   TimelinePathStep,
   TimelineProblem,
   TimelineRole,
-} from '#core/inspection/changeTimeline';
-import { keyText } from '#core/keyspace/keyText';
+} from '#core/why/changeTimeline';
 import { changeWords, userWords } from './changeWords';
 import { kindText } from './kindText';
 import { durationText, firstNames, keysText, nameText, numberText } from './messageText';

@@ -1,7 +1,7 @@
 /** Opens a cluster with the code that VS Code uses, for front ends that ask no questions. */
 
 import type { ClusterSource } from '#capabilities/source';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { createOpenConnection } from './openConnection';
 import type { OpenedConnection, SecretKind } from './openedConnection';
 import type { RemoteTools } from './tunnels/openRemote';

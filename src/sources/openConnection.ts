@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterSource } from '#capabilities/source';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '#core/base/errors';
+import { type ConnectionConfiguration, wayText } from '#core/connections/connectionConfiguration';
 import type { EtcdStore, Timeouts } from '#core/etcd/etcdStore';
 import type { EtcdOptions } from '#core/etcd/openEtcd';
-import { type ConnectionConfiguration, wayText } from '#report/connectionConfiguration';
 import type { ConditionOptions, ConditionReading, OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
 import { readTlsFiles } from './readTlsFiles';
 import type { RemoteAccess, RemoteTools } from './tunnels/openRemote';

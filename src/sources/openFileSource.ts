@@ -8,9 +8,9 @@ import {
   snapshotSource,
   walSource,
 } from '#capabilities/source';
+import type { ConnectionConfiguration, LogSources } from '#core/connections/connectionConfiguration';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
 import { readPackedFormat } from '#core/snapshot/unpacking';
-import type { ConnectionConfiguration, LogSources } from '#report/connectionConfiguration';
 import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';
 import type { FileOpening } from './files/fileOpening';
 import { looksLikeDump, openDump } from './files/openDump';

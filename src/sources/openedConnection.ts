@@ -1,8 +1,8 @@
 import type { ClusterSource, Source } from '#capabilities/source';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { HistoryMark } from '#core/etcd/historyMark';
 import type { ClusterCondition } from '#core/health/clusterCondition';
 import type { ClusterFacts } from '#core/health/healthFacts';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 
 /** The password of a user, or the passphrase of a private key. */
 export type SecretKind = 'password' | 'passphrase';

@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { isUnencrypted } from '#core/base/localAddresses';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 
 export interface PasswordQuestion {
   readonly message: string;

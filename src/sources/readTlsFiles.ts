@@ -1,5 +1,5 @@
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { TlsOptions } from '#core/etcd/tlsOptions';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { readPemFile } from './readPemFile';
 
 /**

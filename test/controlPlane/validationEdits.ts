@@ -1,5 +1,5 @@
 /** The objects and the edits that a running API server judges in judgedValidation.test.ts. */
-import { type FieldPath, isJsonObject, type JsonObject, type JsonValue } from '#core/kubernetes/json';
+import { type FieldPath, isJsonObject, type JsonObject, type JsonValue } from '#core/formats/json';
 import type { FieldType, MessageType } from '#core/kubernetes/schema';
 
 export interface Edit {

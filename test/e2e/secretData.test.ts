@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { lastApplied } from '#core/kubernetes/secretObjects';
+import { lastApplied } from '#core/secrets/internal/secretObjects';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
 import { storedKeys } from '#test/support/kubernetesA';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '#core/base/bytes';
 import { keyText } from '#core/keyspace/keyText';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
 import { commands } from '#manifest/commands';
 import { settings, views } from '#manifest/ids';
 import { runCommandLine } from '#test/support/commandLine';

@@ -3,9 +3,9 @@
 import { createHash } from 'node:crypto';
 import { bytesFromText, latin1FromBytes } from '#core/base/bytes';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { decodeValue } from '#core/kubernetes/decodeValue';
 import { hasEnvelope } from '#core/kubernetes/objectEnvelope';
 import { renderYaml } from '#core/kubernetes/renderValue';
+import { decodeValue } from '#core/values/decodeValue';
 import { type StoredKey, storedKeys } from './kubernetesA';
 
 const namespaces = ['observability', 'payments', 'shop', 'tenant-a'];

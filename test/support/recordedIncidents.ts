@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { isInRange } from '#core/base/keyRange';
 import type { KeyValue, RangeRequest, RangeResult } from '#core/base/keyValue';
 import type { HistoryWrite, WriteHistory, WriteSpan } from '#core/keyspace/writeHistory';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
-import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
-import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import { encodeEdit } from '#core/kubernetes/encodeEdit';
+import { decodeValue } from '#core/values/decodeValue';
+import { openWriteAheadLog } from '#core/wal/openWriteAheadLog';
+import type { WriteAheadLog } from '#core/wal/writeAheadLog';
 import { repositoryRoot } from './repositoryRoot';
 import { temporaryFolder } from './temporaryFolder';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import type { FieldPath, JsonObject, JsonValue } from '#core/kubernetes/json';
+import type { FieldPath, JsonObject, JsonValue } from '#core/formats/json';
 import { repositoryRoot } from './repositoryRoot';
 
 export interface AnsweredEdit {

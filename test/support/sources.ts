@@ -1,9 +1,9 @@
 import { clusterSource, type Source, snapshotSource, walSource } from '#capabilities/source';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { WriteAheadLog } from '#core/wal/writeAheadLog';
 import type { Connection } from '#vscode/shared/connections/connection';
 
 /** Sources and connections over what a test has opened. */

@@ -1,11 +1,11 @@
 import { bytesFromText } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
 import { keyText } from '#core/keyspace/keyText';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { type RenderOptions, renderJson, renderYaml } from '#core/kubernetes/renderValue';
-import { listUnnamedFields } from '#core/kubernetes/unnamedFields';
-import { decodeContent } from '#core/kubernetes/unpackValue';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
+import { listUnnamedFields } from '#core/values/unnamedFields';
+import { decodeContent } from '#core/values/unpackValue';
 import type { RunContext } from '../capability';
 import { describeUndecodedPart } from '../undecodedParts';
 import { UnnamedFieldNotes } from '../unnamedFieldNotes';

@@ -2,16 +2,16 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
+import { type JsonValue, objectAt } from '#core/formats/json';
 import { BatchedReader } from '#core/keyspace/batchedReader';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { currentRevision } from '#core/keyspace/readKey';
 import { walkValues } from '#core/keyspace/walkValues';
 import { compileFieldSelector } from '#core/kubernetes/fieldSelectors';
-import { type JsonValue, objectAt } from '#core/kubernetes/json';
 import { matchesSelector } from '#core/kubernetes/labelSelectors';
 import { compareSortValues, compileRelaxedPath, type SortValue, toSortValue } from '#core/kubernetes/outputTemplates';
 import { describeRegistryKey } from '#core/kubernetes/registryPath';
-import { decodeContent } from '#core/kubernetes/unpackValue';
+import { decodeContent } from '#core/values/unpackValue';
 import { quoted } from '#report/keyInput';
 import { wildcardInSelectorText } from '#report/wildcardTexts';
 import type { RunContext } from '../capability';

@@ -8,11 +8,11 @@ import { BatchedReader } from '#core/keyspace/batchedReader';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import { currentRevision, type PastKey, readKeyAtRevision } from '#core/keyspace/readKey';
 import { walkValues } from '#core/keyspace/walkValues';
-import { decodeValue } from '#core/kubernetes/decodeValue';
 import { ManifestList } from '#core/kubernetes/manifests';
 import { isInNamespace, namespaceOfKey } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey } from '#core/kubernetes/registryPath';
-import { listUnnamedFields } from '#core/kubernetes/unnamedFields';
+import { decodeValue } from '#core/values/decodeValue';
+import { listUnnamedFields } from '#core/values/unnamedFields';
 import type { RunContext } from '../capability';
 import { readShownContent } from '../keyContent';
 

@@ -12,7 +12,7 @@ import type { Lease } from '#core/etcd/leases';
 import { keyText } from '#core/keyspace/keyText';
 import { findLocks, isElectionLock, type Lock } from '#core/keyspace/locks';
 import { isSecretByName } from '#core/kubernetes/secretKeys';
-import { containsSecret } from '#core/kubernetes/secretText';
+import { containsSecret } from '#core/secrets/secretText';
 import { type KubernetesPresence, withKubernetesAdvice } from '#report/kubernetesAdvice';
 import { numberText, shortened } from '#report/messageText';
 import type { Source } from '../source';

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '#core/base/keyValue';
 import { readKey } from '#core/keyspace/readKey';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { withIdentities } from '#core/restoration/objectIdentities';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
 import { CompressedWrites } from '#core/writes/compressedWrites';
 import { isStatusUpdate, writeIgnoringStatus } from '#core/writes/concurrentChanges';
 import { Generations } from '#core/writes/generations';
-import { withIdentities } from '#core/writes/objectIdentities';
 import { expectedState } from '#core/writes/writeAttempts';
 import { quoted } from '#report/keyInput';
 import { shortened } from '#report/messageText';

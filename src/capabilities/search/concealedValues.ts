@@ -2,8 +2,8 @@
 
 import type { KeyValue, RangeResult } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
-import { isCompressedObject } from '#core/kubernetes/compressedStorage';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
+import { isCompressedObject } from '#core/values/compressedStorage';
 import type { RunContext } from '../capability';
 import type { Concealer } from '../concealer';
 import { readPlaintext } from '../keyContent';

@@ -4,14 +4,14 @@ import { yieldIfDue } from '#core/base/eventLoop';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions, KeyValue } from '#core/base/keyValue';
 import { registriesWithKeys } from '#core/encryption/auditableResources';
+import { type JsonObject, listAt, objectAt, textAt } from '#core/formats/json';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { walkKeys } from '#core/keyspace/walkKeys';
 import { walkValues } from '#core/keyspace/walkValues';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { type JsonObject, listAt, objectAt, textAt } from '#core/kubernetes/json';
 import { type KindReading, parseObjectQuery } from '#core/kubernetes/objectQuery';
 import { describeRegistryKey, knownResources, registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeValue } from '#core/values/decodeValue';
 import { knownRegistries } from '../knownRegistries';
 
 /** Where an API server stores the objects of one resource. */

@@ -1,8 +1,8 @@
 import { latin1FromBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
-import { isCompressedObject } from '#core/kubernetes/compressedStorage';
 import { hasEnvelope } from '#core/kubernetes/objectEnvelope';
-import { findUnnamedFields, type UnnamedField } from '#core/kubernetes/unnamedFields';
+import { isCompressedObject } from '#core/values/compressedStorage';
+import { findUnnamedFields, type UnnamedField } from '#core/values/unnamedFields';
 import type { RunContext } from '../capability';
 
 /** Decoding every object would take several times as long as the search, which decodes only one field. */

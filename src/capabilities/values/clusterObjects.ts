@@ -4,13 +4,13 @@ import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
 import { getOrCreate } from '#core/base/collections';
 import { throwIfUnexpected } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
+import type { ConnectionKey } from '#core/connections/connectionConfiguration';
+import { isJsonObject, type JsonObject, objectsAt, textAt } from '#core/formats/json';
 import { delimitersFrom, parentByDelimiter } from '#core/keyspace/delimiters';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { readKey } from '#core/keyspace/readKey';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { isJsonObject, type JsonObject, objectsAt, textAt } from '#core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '#core/kubernetes/registryPath';
-import type { ConnectionKey } from '#report/connectionConfiguration';
+import { decodeValue } from '#core/values/decodeValue';
 import type { AtRestValues } from '../encryption/shared/atRestValues';
 
 export interface ObjectSource {

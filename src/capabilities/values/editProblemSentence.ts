@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { EditProblem, ExpectedType } from '#core/kubernetes/editError';
+import type { EditProblem, ExpectedType } from '#core/formats/editError';
 import { frontEnd } from '#report/frontEnd';
 import { shortened } from '#report/messageText';
 

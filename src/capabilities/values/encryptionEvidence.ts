@@ -6,7 +6,7 @@ import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions, KeyValue } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { hasWriteHistory } from '#core/keyspace/writeHistory';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
 import type { Encryption } from '../encryption/shared/atRestValues';
 import { findStoredWith, isStoredWith, plaintextProvider } from '../encryption/shared/encryptionInUse';
 

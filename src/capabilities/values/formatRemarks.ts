@@ -1,12 +1,12 @@
 /** The part of a review that compares the value of an application with the one it replaces, and with its neighbors. */
 
 import * as l10n from '@vscode/l10n';
+import { pathText } from '#core/formats/json';
 import { delimitersFrom, parentByDelimiter } from '#core/keyspace/delimiters';
 import { keyText } from '#core/keyspace/keyText';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { dependsOnNeighbors, type FormatChange, formatChanges } from '#core/kubernetes/formatChanges';
-import { pathText } from '#core/kubernetes/json';
+import { decodeValue } from '#core/values/decodeValue';
+import { dependsOnNeighbors, type FormatChange, formatChanges } from '#core/values/formatChanges';
 import { shortened } from '#report/messageText';
 import { readNeighbors } from './clusterObjects';
 import type { OpenedWrite, ReviewTarget, ValueOrigin } from './openedWrite';

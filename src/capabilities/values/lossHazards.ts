@@ -2,10 +2,10 @@
 
 import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '#core/base/keyValue';
+import type { JsonObject } from '#core/formats/json';
 import { hasLostCleanupFinalizer } from '#core/kubernetes/finalizers';
-import type { JsonObject } from '#core/kubernetes/json';
 import type { StoredPlace } from '#core/kubernetes/registryObjects';
-import { ReclaimedVolumes } from '#core/writes/reclaimedVolumes';
+import { ReclaimedVolumes } from '#core/restoration/reclaimedVolumes';
 import { findRemainingObjects } from '#core/writes/remainingObjects';
 import { namesOf, quoted } from '#report/keyInput';
 import { keysText } from '#report/messageText';

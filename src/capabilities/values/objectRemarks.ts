@@ -3,15 +3,15 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate, presentItems } from '#core/base/collections';
 import { throwUnless } from '#core/base/errors';
+import { type FieldPath, isBeingDeleted, isJsonObject, type JsonObject, pathText, textAt } from '#core/formats/json';
 import { findApiRemoval } from '#core/inspection/kubernetesReleases';
 import { newestRelease } from '#core/inspection/removedVersions.generated';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { type FieldPath, isBeingDeleted, isJsonObject, type JsonObject, pathText, textAt } from '#core/kubernetes/json';
 import { placeOfKey } from '#core/kubernetes/objectKinds';
 import type { Refusal, Validation } from '#core/kubernetes/refusal';
 import { describeRegistryKey, type RegistryKey, registryOfKey } from '#core/kubernetes/registryPath';
-import { validateInThread } from '#core/kubernetes/textThread';
 import { findUnallocatedFields } from '#core/kubernetes/unallocatedFields';
+import { validateInThread } from '#core/values/textThread';
 import { shortened } from '#report/messageText';
 import { refusalText, uncheckedText } from '#report/refusalText';
 import { lacksVersion, readDefinition } from './clusterObjects';

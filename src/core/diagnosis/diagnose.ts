@@ -5,8 +5,8 @@
 
 import { groupBy } from '../base/collections';
 import type { MemberState } from '../health/memberState';
-import { hideCredentials } from '../kubernetes/secretText';
 import type { NodeProfile } from '../nodes/nodeProfile';
+import { hideCredentials } from '../secrets/secretText';
 import type { DiagnosedCluster } from './diagnosedCluster';
 import type { DiagnosticFile } from './diagnosticFile';
 import type { Evidence } from './evidence';

@@ -8,7 +8,7 @@ import type { EtcdReader } from '../etcd/etcdReader';
 import { settleAsFact } from '../health/fact';
 import type { HashFacts } from '../health/healthFacts';
 import { statusAlarms } from '../health/statusAlarms';
-import { withoutUrlCredentials } from '../kubernetes/secretText';
+import { withoutUrlCredentials } from '../secrets/secretText';
 import { type Evidence, evidenceWithoutLine } from './evidence';
 import type { ListedMember } from './internal/files/pastedOutput';
 

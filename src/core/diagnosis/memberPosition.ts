@@ -6,7 +6,7 @@ import { shellWord } from '../base/shellQuoting';
 import type { EtcdReader } from '../etcd/etcdReader';
 import { settleAsFact } from '../health/fact';
 import type { NodeShell } from '../nodes/nodeShell';
-import { isSameWrite, type MemberFiles, StoredMember, type StoredPosition } from '../snapshot/storedPosition';
+import { isSameWrite, type MemberFiles, StoredMember, type StoredPosition } from '../wal/storedPosition';
 
 export interface MemberPosition extends StoredPosition {
   /** Absent if no other member of its cluster could be read, or if this one has the newest files. */

@@ -1,6 +1,6 @@
 /** Reads a static Pod as the kubelet does. */
-import { childOf, fieldAt, type JsonValue, listAt, numberAt, textAt } from '../kubernetes/json';
-import { readYamlDocument } from '../kubernetes/yamlDocument';
+import { childOf, fieldAt, type JsonValue, listAt, numberAt, textAt } from '../formats/json';
+import { readYamlDocument } from '../formats/yamlDocument';
 import type { Evidence } from './evidence';
 
 export interface StaticPod {

@@ -1,9 +1,9 @@
 /** Decrypts values as an API server does. */
 
 import { EtcdscopeError, throwIfAborted } from '../base/errors';
-import { isEncryptedAtRest, looksLikeStoredObject, readAtRestNames } from '../kubernetes/atRestLabel';
-import { decompressObject, isCompressedObject } from '../kubernetes/compressedStorage';
 import type { AtRestNames } from '../kubernetes/decodedValue';
+import { isEncryptedAtRest, looksLikeStoredObject, readAtRestNames } from '../values/atRestLabel';
+import { decompressObject, isCompressedObject } from '../values/compressedStorage';
 import type { EnvelopeProblem } from './atRestEnvelope';
 import type { EncryptionConfiguration, GroupResource } from './encryptionConfiguration';
 import { groupResourceFrom, resourceOfKey } from './encryptionConfiguration';

@@ -2,7 +2,7 @@
 
 import { bytesFromText } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
-import { hasPrefixAt } from '../kubernetes/atRestLabel';
+import { hasPrefixAt } from '../values/atRestLabel';
 import type { EncryptionConfiguration, EncryptionKey, GroupResource, KmsProvider } from './encryptionConfiguration';
 import { groupResourceText, isLocalProvider, providersOf } from './encryptionConfiguration';
 import type { LocalProviderKind } from './localProviders';

@@ -10,7 +10,7 @@ import type { Watchable, WatchEvent } from '../etcd/watchKeys';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { disjointSpans } from '../keyspace/spans';
 import { walkValues } from '../keyspace/walkValues';
-import { isEncryptedAtRest, isReadableAtRest } from '../kubernetes/atRestLabel';
+import { isEncryptedAtRest, isReadableAtRest } from '../values/atRestLabel';
 import type { AtRestProvider } from './auditReport';
 import { otherEntriesName } from './auditReport';
 import { provenPlaintext } from './decryptAtRest';

@@ -1,6 +1,6 @@
 import { bytesFromText } from '../base/bytes';
-import { atRestPrefix, listKeyNamePlaces, type NamePlaces, readAtRestNames } from '../kubernetes/atRestLabel';
 import type { AtRestNames } from '../kubernetes/decodedValue';
+import { atRestPrefix, listKeyNamePlaces, type NamePlaces, readAtRestNames } from '../values/atRestLabel';
 import {
   type AtRestEnvelope,
   aesBlockLength,

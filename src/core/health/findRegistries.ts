@@ -6,11 +6,11 @@ import type { KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { listLevel } from '../keyspace/listLevel';
 import { walkValues } from '../keyspace/walkValues';
-import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
-import { decodeValue } from '../kubernetes/decodeValue';
 import { possibleRegistryOf } from '../kubernetes/registryObjects';
 import type { Registries } from '../kubernetes/registryPath';
 import { knownResources, registryPrefixes, usualDirectories } from '../kubernetes/registryPath';
+import { isEncryptedAtRest } from '../values/atRestLabel';
+import { decodeValue } from '../values/decodeValue';
 import type { SamplingOptions } from './internal/kubernetes/sampling';
 
 /**

@@ -5,8 +5,8 @@
 import type { CertificateDetails, PeerCertificate } from '../etcd/certificates';
 import type { Intermediary } from '../etcd/intermediary';
 import type { ClusterMember, MemberStatus } from '../etcd/memberStatus';
-import type { UnavailableApis } from '../kubernetes/apiServices';
 import type { LargestField } from '../kubernetes/largestField';
+import type { UnavailableApis } from './apiServices';
 import type { Fact } from './fact';
 import type { WebhookFacts } from './internal/kubernetes/deadWebhooks';
 import type { MemberMetrics } from './memberMetrics';

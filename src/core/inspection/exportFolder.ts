@@ -5,9 +5,9 @@ import { partialPath, removePartialFilesAtExit } from '../base/partialFiles';
 import { createPrivateFile } from '../base/regularFile';
 import { pathFromKey } from '../keyspace/keyPath';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
-import { renderInThread } from '../kubernetes/textThread';
-import { decodeContent } from '../kubernetes/unpackValue';
+import { isEncryptedAtRest } from '../values/atRestLabel';
+import { renderInThread } from '../values/textThread';
+import { decodeContent } from '../values/unpackValue';
 import type { InspectionReadOptions } from './inspect';
 import { readPages } from './inspect';
 

@@ -1,8 +1,8 @@
 import { bytesFromText } from '../base/bytes';
 import { throwUnless } from '../base/errors';
 import type { ProviderCheck } from '../encryption/keyCandidates';
+import { isApiNamedIn, unavailableApis } from '../health/apiServices';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { isApiNamedIn, unavailableApis } from '../kubernetes/apiServices';
 import { registryPrefixes } from '../kubernetes/registryPath';
 import type { InspectionReadOptions } from './inspect';
 import { inspectSummaries, type SummaryCollector } from './internal/inspectSummaries';

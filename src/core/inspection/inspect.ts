@@ -7,8 +7,8 @@ import type { KeyspaceReader, ScannedPage } from '../keyspace/keyspaceReader';
 import { isIncompleteAt } from '../keyspace/keyspaceReader';
 import type { ValuesPage, WalkValuesOptions } from '../keyspace/walkValues';
 import { splitValuesPage, walkValues } from '../keyspace/walkValues';
-import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
-import { decompressObject } from '../kubernetes/compressedStorage';
+import { isEncryptedAtRest } from '../values/atRestLabel';
+import { decompressObject } from '../values/compressedStorage';
 import type { ValueWork } from './valueMapper';
 import { mapValuePages } from './valueMapper';
 

@@ -1,6 +1,6 @@
 /** The result of Find Leftovers, as data. */
 
-import type { UnavailableApi } from '../kubernetes/apiServices';
+import type { UnavailableApi } from '../health/apiServices';
 import type { Inspection } from './inspect';
 
 /**

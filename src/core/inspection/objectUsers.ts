@@ -1,11 +1,11 @@
 /** Finds the objects that refer to one by its name. */
 import { bytesFromText, equalBytes, indexOfBytes } from '../base/bytes';
+import type { FieldPath } from '../formats/json';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { walkValues } from '../keyspace/walkValues';
-import { decodeValue } from '../kubernetes/decodeValue';
-import type { FieldPath } from '../kubernetes/json';
 import { prefixesOfRegistry, referencesOf } from '../kubernetes/references';
 import { describeRegistryKey, registryOfKey } from '../kubernetes/registryPath';
+import { decodeValue } from '../values/decodeValue';
 
 export interface ObjectUser {
   readonly key: Uint8Array;

@@ -1,14 +1,14 @@
 import { latin1FromBytes } from '../base/bytes';
-import { isCompressedObject } from '../kubernetes/compressedStorage';
-import { decodePartly } from '../kubernetes/decodeValue';
+import { fieldAt } from '../formats/json';
 import { selectFields } from '../kubernetes/fieldSelection';
-import { fieldAt } from '../kubernetes/json';
-import { matchesMissingField } from '../kubernetes/matchFields';
 import { hasEnvelope } from '../kubernetes/objectEnvelope';
 import { schemaTable } from '../kubernetes/schema';
-import { helmReleaseStart } from '../kubernetes/secretValue';
-import { isPacked } from '../kubernetes/unpackValue';
-import type { FieldQuery, ValueQuery } from '../kubernetes/valueQuery';
+import { helmReleaseStart } from '../secrets/secretValue';
+import { isCompressedObject } from '../values/compressedStorage';
+import { decodePartly } from '../values/decodeValue';
+import { matchesMissingField } from '../values/matchFields';
+import { isPacked } from '../values/unpackValue';
+import type { FieldQuery, ValueQuery } from '../values/valueQuery';
 
 /** Letters and digits that JSON writes as escapes. Only decoding shows which words such a value has. */
 const escapedWord = /\\u00(?:3\d|[4-7])/i;

@@ -2,13 +2,13 @@
 
 import { BoundedMap, groupBy } from '../base/collections';
 import type { KeyValue } from '../base/keyValue';
+import type { JsonObject } from '../formats/json';
+import { listAt, objectAt, objectsAt } from '../formats/json';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { decodeValue } from '../kubernetes/decodeValue';
-import type { JsonObject } from '../kubernetes/json';
-import { listAt, objectAt, objectsAt } from '../kubernetes/json';
 import { describeStoredKey } from '../kubernetes/registryObjects';
 import type { EtcdPrefixes, RegistryKey } from '../kubernetes/registryPath';
 import { describeRegistryKey, resourceNameOf } from '../kubernetes/registryPath';
+import { decodeValue } from '../values/decodeValue';
 import type { Inspection, InspectionReadOptions } from './inspect';
 import type { SummaryCollector, ValueSummary } from './internal/inspectSummaries';
 import { inspectSummaries } from './internal/inspectSummaries';

@@ -1,7 +1,7 @@
-import { withTimeLimit } from './internal/search/textPattern';
+import { withTimeLimit } from '../base/textPattern';
+import { type JsonObject, objectAt, textAt } from '../formats/json';
 import { asDecoded } from './internal/validation/asDecoded';
 import { definedVersion, withSchemaDefaults } from './internal/validation/customResource';
-import { type JsonObject, objectAt, textAt } from './json';
 import { findKind } from './schema';
 
 /** Nested defaults of a definition can multiply. Real objects take a few milliseconds. */

@@ -6,8 +6,8 @@
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import type { CallOptions } from '../base/keyValue';
+import { listAt, numberAt, textAt, timeAt, tryParseJson } from '../formats/json';
 import { AuditEvents } from './internal/auditEvents';
-import { listAt, numberAt, textAt, timeAt, tryParseJson } from './json';
 import { kindOfResource, placesOfKind } from './objectKinds';
 import { describeGroupedKey } from './registryObjects';
 import type { EtcdPrefixes } from './registryPath';

@@ -1,8 +1,8 @@
+import type { JsonObject, JsonValue } from '../formats/json';
+import { isBeingDeleted, listAt, numberAt, objectAt, objectsAt, textAt, timeAt } from '../formats/json';
 import { formatTargets } from './internal/tables/autoscalerTargets';
 import { podTable } from './internal/tables/podTable';
 import { formatLabelSelector, formatLabels } from './internal/tables/selectorCells';
-import type { JsonObject, JsonValue } from './json';
-import { isBeingDeleted, listAt, numberAt, objectAt, objectsAt, textAt, timeAt } from './json';
 import type { RegistryKey } from './registryPath';
 import type { Cell } from './tableCells';
 import { formatKubectlDuration } from './tableCells';

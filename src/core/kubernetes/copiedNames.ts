@@ -1,9 +1,9 @@
-import { nodesOfJson } from './internal/encode/jsonText';
-import { parseJson } from './internal/parseJson';
-import type { JsonValue } from './json';
-import { textAt } from './json';
-import type { TextRange } from './textNode';
-import { entryOf } from './textNode';
+import type { JsonValue } from '../formats/json';
+import { textAt } from '../formats/json';
+import { nodesOfJson } from '../formats/jsonText';
+import { parseJson } from '../formats/parseJson';
+import type { TextRange } from '../formats/textNode';
+import { entryOf } from '../formats/textNode';
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 

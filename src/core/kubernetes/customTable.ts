@@ -1,11 +1,12 @@
 /**
  * The table of a custom resource. Source: k8s.io/apiextensions-apiserver, pkg/registry/customresource/tableconvertor.
  */
+
+import type { JsonValue } from '../formats/json';
+import { objectAt, objectsAt, textAt } from '../formats/json';
 import { ageTable } from './builtInTables';
 import { FieldSelection } from './fieldSelection';
 import { compileJsonPath } from './internal/tables/jsonPath';
-import type { JsonValue } from './json';
-import { objectAt, objectsAt, textAt } from './json';
 import type { Cell } from './tableCells';
 import type { TableLayout, TableWidth } from './tableLayout';
 

@@ -1,10 +1,10 @@
 /** The entries of Secrets and ConfigMaps, as bytes. */
 
 import { bytesFromText, textFromBytes } from '../base/bytes';
+import type { JsonObject, JsonValue } from '../formats/json';
+import { isJsonObject, objectAt } from '../formats/json';
+import { isHelmConfigMap } from '../secrets/secretValue';
 import type { DecodedValue } from './decodedValue';
-import type { JsonObject, JsonValue } from './json';
-import { isJsonObject, objectAt } from './json';
-import { isHelmConfigMap } from './secretValue';
 
 /** An entry, and how a document shows it. */
 export interface ShownDataEntry {

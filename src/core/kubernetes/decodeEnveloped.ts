@@ -1,15 +1,15 @@
 /** Decodes a Kubernetes object in its protobuf envelope. */
 
+import { problemOf } from '../base/decodingProblem';
+import type { JsonObject } from '../formats/json';
+import { WireReader } from '../protobuf/wireReader';
+import { readWireStructure } from '../protobuf/wireStructure';
 import type { DecodedValue } from './decodedValue';
-import { problemOf } from './decodingProblem';
+import { decodeMessage, decodeMetadata } from './decodeMessage';
 import { FieldSelection } from './fieldSelection';
-import { decodeMessage, decodeMetadata } from './internal/protobuf/decodeMessage';
 import { isIntact } from './internal/protobuf/isIntact';
-import type { JsonObject } from './json';
 import { type Envelope, readEnvelope } from './objectEnvelope';
 import { type DecodingCheck, findKind } from './schema';
-import { WireReader } from './wireReader';
-import { readWireStructure } from './wireStructure';
 
 export function decodeEnveloped(value: Uint8Array, fields = FieldSelection.all, check?: DecodingCheck): DecodedValue {
   const format = 'kubernetes-protobuf';

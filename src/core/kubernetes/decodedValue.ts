@@ -1,10 +1,10 @@
 /** A stored value after decoding. */
 
-import type { Problem } from './decodingProblem';
-import type { LayerKind } from './internal/layers/layer';
-import type { JsonValue } from './json';
+import type { Problem } from '../base/decodingProblem';
+import type { JsonValue } from '../formats/json';
+import type { LayerKind } from '../formats/layer';
+import type { WireField } from '../protobuf/wireStructure';
 import type { Envelope } from './objectEnvelope';
-import type { WireField } from './wireStructure';
 
 /** The format in which a value is stored. */
 export type ValueFormat =

@@ -1,15 +1,15 @@
 /** The fields in which two objects differ. */
 
 import { hasLines } from '../base/textLines';
+import { mayHaveFields } from '../formats/configurationFile';
+import type { JsonObject, JsonValue } from '../formats/json';
+import { childOf, equalJson, isJsonList, isJsonObject } from '../formats/json';
+import { identityOf, matchElements } from '../formats/matchElements';
+import { containsSecret, credentialsIn, SecretCopies } from '../secrets/secretText';
+import { isSecretField, isSecretObject, secretElements, wordsBefore } from '../secrets/secretValue';
 import type { FieldChange } from './fieldChange';
-import { identityOf, matchElements } from './internal/encode/matchElements';
-import { mayHaveFields } from './internal/fields/configurationFile';
-import type { MatchingBudget } from './internal/lineChanges';
-import { changedLines, classifyChange, newMatchingBudget } from './internal/lineChanges';
-import type { JsonObject, JsonValue } from './json';
-import { childOf, equalJson, isJsonList, isJsonObject } from './json';
-import { containsSecret, credentialsIn, SecretCopies } from './secretText';
-import { isSecretField, isSecretObject, secretElements, wordsBefore } from './secretValue';
+import type { MatchingBudget } from './lineChanges';
+import { changedLines, classifyChange, newMatchingBudget } from './lineChanges';
 import type { ChangePath as Path, PathPart } from './shownValue';
 import { hidesValues, shownPair, shownPathText, shownValue } from './shownValue';
 

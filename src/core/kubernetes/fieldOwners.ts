@@ -4,8 +4,8 @@
  * the enclosing field itself. A member without children is owned with all its content.
  */
 import { getOrCreate } from '../base/collections';
-import type { FieldPath, JsonObject, JsonValue } from './json';
-import { childOf, isJsonObject, tryParseJson } from './json';
+import type { FieldPath, JsonObject, JsonValue } from '../formats/json';
+import { childOf, isJsonObject, tryParseJson } from '../formats/json';
 import type { FieldManager, ManagedFieldsEntry } from './writeOrigin';
 import { managedFieldsEntries, timeOf } from './writeOrigin';
 

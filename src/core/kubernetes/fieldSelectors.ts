@@ -3,7 +3,7 @@
  * functions for selectable fields in pkg/registry.
  */
 import { EtcdscopeError } from '../base/errors';
-import { fieldAt, type JsonValue } from './json';
+import { fieldAt, type JsonValue } from '../formats/json';
 
 /** The fields of each resource, besides name and namespace. Any other one is refused: a typo would match everything. */
 const selectableFields: ReadonlyMap<string, readonly string[]> = new Map(

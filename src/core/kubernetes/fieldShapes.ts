@@ -4,13 +4,14 @@
  * What the fields of an object can be: from the schema table for built-in kinds, from its definition for a custom
  * resource.
  */
+
+import type { FieldPath, JsonObject, JsonValue } from '../formats/json';
+import { isJsonObject, listAt, objectAt, objectsAt } from '../formats/json';
 import { withDefaults } from './internal/create/apiDefaults';
 import { fieldsByName } from './internal/encode/readObject';
 import { currentDefinition } from './internal/manifests/currentDefinition';
 import { findListKeys } from './internal/schema/listKeys';
 import { fieldFacts } from './internal/validation/messageRules';
-import type { FieldPath, JsonObject, JsonValue } from './json';
-import { isJsonObject, listAt, objectAt, objectsAt } from './json';
 import { withoutFields } from './objectCopies';
 import type { FieldType, MessageType } from './schema';
 import { findKind, findMessage } from './schema';

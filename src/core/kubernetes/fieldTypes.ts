@@ -1,10 +1,10 @@
 /** Finds objects that an API server cannot decode. */
 
+import type { JsonValue } from '../formats/json';
+import { isJsonObject } from '../formats/json';
 import type { DecodedValue } from './decodedValue';
 import { fieldsByName, isGoBase64 } from './internal/encode/readObject';
 import { parseInstant } from './internal/encode/readTime';
-import type { JsonValue } from './json';
-import { isJsonObject } from './json';
 import { canonicalQuantity } from './quantity';
 import type { FieldType, MessageType } from './schema';
 import { findKind } from './schema';

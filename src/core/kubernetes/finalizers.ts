@@ -1,6 +1,6 @@
 /** Finds out whether an edit removes the last finalizer of an object. */
-import type { JsonValue } from './json';
-import { isJsonObject, listAt, objectAt } from './json';
+import type { JsonValue } from '../formats/json';
+import { isJsonObject, listAt, objectAt } from '../formats/json';
 
 /**
  * Returns true if an edit removed the last finalizer of an object that is being deleted. An API server removes such an

@@ -1,6 +1,6 @@
 /** Parses and matches label selectors. */
-import type { JsonObject, JsonValue } from './json';
-import { childOf, listAt, objectAt, textAt } from './json';
+import type { JsonObject, JsonValue } from '../formats/json';
+import { childOf, listAt, objectAt, textAt } from '../formats/json';
 
 /**
  * Returns true if a label selector (k8s.io/apimachinery, metav1.LabelSelector) matches labels. An empty selector

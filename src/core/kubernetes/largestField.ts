@@ -1,6 +1,6 @@
-import type { JsonValue } from './json';
-import { isJsonObject } from './json';
-import { writeJson } from './writeJson';
+import type { JsonValue } from '../formats/json';
+import { isJsonObject } from '../formats/json';
+import { writeJson } from '../formats/writeJson';
 
 export interface LargestField {
   /** Names from the cluster. */

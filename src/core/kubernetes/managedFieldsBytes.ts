@@ -1,5 +1,5 @@
-import { startOfManagedFields } from './internal/protobuf/decodeMessage';
-import { type WireReader, wireType } from './wireReader';
+import { type WireReader, wireType } from '../protobuf/wireReader';
+import { startOfManagedFields } from './decodeMessage';
 
 /**
  * Returns the size of the managed fields in `metadata`, in bytes.

@@ -3,14 +3,14 @@
 import { textFromBytes } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
 import { EtcdscopeError } from '../base/errors';
+import { isJsonObject, type JsonObject, objectAt, objectsAt, textAt } from '../formats/json';
+import { writeYaml } from '../formats/writeYaml';
+import { isHelmConfigMap } from '../secrets/secretValue';
 import type { DecodedValue } from './decodedValue';
 import { addressNotes, cleanedFields } from './internal/manifests/cleanedFields';
 import { currentDefinition } from './internal/manifests/currentDefinition';
-import { isJsonObject, type JsonObject, objectAt, objectsAt, textAt } from './json';
 import { filterFields, withField, withoutFields } from './objectCopies';
 import { groupOfApiVersion, placesOfKind } from './objectKinds';
-import { isHelmConfigMap } from './secretValue';
-import { writeYaml } from './writeYaml';
 
 /**
  * Built-in kinds in the order in which they must be applied: each after what it refers to. The blank stands for all

@@ -1,5 +1,3 @@
-import { findFieldChanges, nameOfElement } from './fieldChanges';
-import { type FieldShape, shapeOfKind } from './fieldShapes';
 import {
   childOf,
   equalJson,
@@ -9,7 +7,9 @@ import {
   objectAt,
   setProperty,
   textAt,
-} from './json';
+} from '../formats/json';
+import { findFieldChanges, nameOfElement } from './fieldChanges';
+import { type FieldShape, shapeOfKind } from './fieldShapes';
 import { type ChangePath, shownPathText } from './shownValue';
 
 /** The changes that a user and a different client made to the same object. Fields are named as in `spec.replicas`. */

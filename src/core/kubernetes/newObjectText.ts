@@ -1,13 +1,13 @@
 /** The text with which a new object begins. */
 
 import { emptyBytes } from '../base/bytes';
+import type { JsonObject } from '../formats/json';
+import { objectAt, objectsAt } from '../formats/json';
+import type { EditLanguage } from '../formats/readYamlText';
 import type { DecodedValue } from './decodedValue';
 import { findTemplate } from './internal/create/objectTemplates';
 import type { TypeMeta } from './internal/encode/checkIdentity';
-import type { EditLanguage } from './internal/encode/readYamlText';
 import { currentDefinition } from './internal/manifests/currentDefinition';
-import type { JsonObject } from './json';
-import { objectAt, objectsAt } from './json';
 import { groupOfApiVersion, kindOfResource, placeOfKey } from './objectKinds';
 import { objectOfKey } from './registryObjects';
 import type { EtcdPrefixes } from './registryPath';

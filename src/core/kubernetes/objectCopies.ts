@@ -1,6 +1,6 @@
 /** Copies an object with some fields changed or removed. */
-import type { JsonObject, JsonValue } from './json';
-import { isJsonObject } from './json';
+import type { JsonObject, JsonValue } from '../formats/json';
+import { isJsonObject } from '../formats/json';
 
 /** Returns a copy without some fields. */
 export function withoutFields(object: JsonObject, ...names: readonly string[]): JsonObject {

@@ -1,9 +1,9 @@
 /** Reads the envelope that an API server writes around an object in protobuf. */
 
 import { startsWithBytes } from '../base/bytes';
-import type { Problem } from './decodingProblem';
-import { ProblemError } from './decodingProblem';
-import { WireReader, wireType } from './wireReader';
+import type { Problem } from '../base/decodingProblem';
+import { ProblemError } from '../base/decodingProblem';
+import { WireReader, wireType } from '../protobuf/wireReader';
 
 /**
  * `k8s\0`. Every protobuf value of the API server begins with it (k8s.io/apimachinery, runtime/serializer/protobuf).

@@ -3,8 +3,8 @@
  * k8s.io/kubectl, pkg/cmd/get).
  */
 import { EtcdscopeError } from '../base/errors';
+import { isJsonList, isJsonObject, type JsonValue, tryParseJson, writeCompactJson } from '../formats/json';
 import { compileJsonPath } from './internal/tables/jsonPath';
-import { isJsonList, isJsonObject, type JsonValue, tryParseJson, writeCompactJson } from './json';
 import { quantityNumber } from './quantity';
 
 type Printer = (value: JsonValue) => string;

@@ -1,8 +1,8 @@
 /** The text that stands for a hidden value of a Secret in a document. It must never be stored. */
 
 import { createHmac } from 'node:crypto';
+import { type FieldPath, fieldAt, isJsonList, type JsonValue, writeCompactJson } from '../formats/json';
 import type { DecodedValue } from './decodedValue';
-import { type FieldPath, fieldAt, isJsonList, type JsonValue, writeCompactJson } from './json';
 
 const words = '(hidden by etcdscope';
 

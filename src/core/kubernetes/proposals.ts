@@ -1,11 +1,11 @@
 /** The completions that an editor offers at a position in the text of an object. */
 import { textFromBytes } from '../base/bytes';
+import type { JsonObject, JsonValue } from '../formats/json';
+import type { LinePart, TextField } from '../formats/objectText';
+import { ObjectText, scalarsOf, unquoted } from '../formats/objectText';
+import { yamlText } from '../formats/yamlScalar';
 import type { FieldShape } from './fieldShapes';
 import { shapeAt } from './fieldShapes';
-import { yamlText } from './internal/render/yamlScalar';
-import type { JsonObject, JsonValue } from './json';
-import type { LinePart, TextField } from './objectText';
-import { ObjectText, scalarsOf, unquoted } from './objectText';
 import { referencesOf } from './references';
 import type { EtcdPrefixes } from './registryPath';
 

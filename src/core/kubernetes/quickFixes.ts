@@ -1,9 +1,10 @@
 /** Corrections for the problems in the text of an object. */
+
+import { nearestName } from '../formats/nearestName';
+import type { LinePart, TextField } from '../formats/objectText';
+import { type ObjectText, unquoted } from '../formats/objectText';
 import type { FieldShape } from './fieldShapes';
 import { shapeAt } from './fieldShapes';
-import { nearestName } from './nearestName';
-import type { LinePart, TextField } from './objectText';
-import { type ObjectText, unquoted } from './objectText';
 import { scalarText } from './proposals';
 
 export interface QuickFix {

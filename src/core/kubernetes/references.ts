@@ -1,10 +1,10 @@
 /** The objects to which an object refers. */
 
 import { bytesFromText, equalBytes, textFromBytes } from '../base/bytes';
+import type { FieldPath, JsonObject, JsonValue } from '../formats/json';
+import { fieldAt, isJsonObject, objectAt, textAt } from '../formats/json';
 import type { FieldRule } from './internal/references/referenceRules';
 import { nameFields, objectFields } from './internal/references/referenceRules';
-import type { FieldPath, JsonObject, JsonValue } from './json';
-import { fieldAt, isJsonObject, objectAt, textAt } from './json';
 import type { ObjectName } from './objectKinds';
 import { isKnownKind, kindOfResource, placesOfKind } from './objectKinds';
 import type { EtcdPrefixes } from './registryPath';

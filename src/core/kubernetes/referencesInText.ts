@@ -1,8 +1,8 @@
 /** Finds the reference at a position in the text of an object. */
 
 import { firstNotBefore } from '../base/collections';
-import type { FieldPath, JsonValue } from './json';
-import { equalJson } from './json';
+import type { FieldPath, JsonValue } from '../formats/json';
+import { equalJson } from '../formats/json';
 import type { Reference } from './references';
 
 /** The references in a text, and the places where the user can point at them. */

@@ -1,7 +1,7 @@
 /**
  * What an API server would say about an object. These are codes and facts; src/report/refusalText.ts has the sentences.
  */
-import type { FieldPath } from './json';
+import type { FieldPath } from '../formats/json';
 import type { StringFormatName } from './stringFormats';
 
 type Bound = number | string;

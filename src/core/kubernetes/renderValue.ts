@@ -1,13 +1,13 @@
 /** Writes a decoded value as YAML or JSON. */
 
+import type { JsonValue } from '../formats/json';
+import { renderHex, structureLines } from '../formats/renderHex';
+import { writeJson } from '../formats/writeJson';
+import { writeYaml } from '../formats/writeYaml';
+import { readWireStructure } from '../protobuf/wireStructure';
 import type { DecodedValue, UnknownField } from './decodedValue';
 import { explainPackedFields } from './internal/render/packedNotes';
-import type { JsonValue } from './json';
 import { withoutMetadataField } from './objectCopies';
-import { renderHex, structureLines } from './renderHex';
-import { readWireStructure } from './wireStructure';
-import { writeJson } from './writeJson';
-import { writeYaml } from './writeYaml';
 
 /** What to omit when a value is rendered as text. */
 export interface RenderOptions {

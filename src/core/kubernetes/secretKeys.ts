@@ -1,9 +1,9 @@
 /** Judges the keys of applications by their names, which mean nothing for the keys of an API server. */
 
 import { bytesFromText } from '../base/bytes';
+import { isSecretPath } from '../secrets/secretNames';
+import { containsSecret } from '../secrets/secretText';
 import { describeRegistryKey, type EtcdPrefixes } from './registryPath';
-import { isSecretPath } from './secretNames';
-import { containsSecret } from './secretText';
 
 /**
  * Returns true for a key whose name says that its value is secret, such as `/shop/db-password`. Lists show nothing of

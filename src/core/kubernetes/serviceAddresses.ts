@@ -1,6 +1,6 @@
 /** The cluster IPs and node ports of a Service. */
-import type { JsonObject } from './json';
-import { objectAt, objectsAt } from './json';
+import type { JsonObject } from '../formats/json';
+import { objectAt, objectsAt } from '../formats/json';
 
 export interface ServiceAddress {
   /** The port of a node is one of `spec.ports`, or that of the health check. */

@@ -1,10 +1,10 @@
 /** Returns values and messages without their secrets. */
 
+import { isJsonObject, type JsonObject, type JsonValue } from '../formats/json';
+import { isSecretName } from '../secrets/secretNames';
+import { containsSecret, hasHiddenMark, hasOpaque, hideCredentials } from '../secrets/secretText';
+import { lastApplied } from '../secrets/secretValue';
 import type { DecodedValue } from './decodedValue';
-import { isJsonObject, type JsonObject, type JsonValue } from './json';
-import { isSecretName } from './secretNames';
-import { containsSecret, hasHiddenMark, hasOpaque, hideCredentials } from './secretText';
-import { lastApplied } from './secretValue';
 
 /** Maximum length of a value in a one-line summary, in characters. */
 const maxShown = 80;

@@ -3,7 +3,7 @@
  * names.
  */
 import { isIP, isIPv4, isIPv6 } from 'node:net';
-import { tryParseJson } from './json';
+import { tryParseJson } from '../formats/json';
 
 const label = /^[a-z0-9](?:[-a-z0-9]*[a-z0-9])?$/;
 const namePart = /^[A-Za-z0-9](?:[-\w.]*[A-Za-z0-9])?$/;

@@ -1,9 +1,9 @@
 /** The columns of a table, and the summary of an object in a row. */
 
+import type { JsonObject, JsonValue } from '../formats/json';
+import { objectsAt, timeAt } from '../formats/json';
 import type { FieldSelection } from './fieldSelection';
 import { selectFields } from './fieldSelection';
-import type { JsonObject, JsonValue } from './json';
-import { objectsAt, timeAt } from './json';
 import type { Cell } from './tableCells';
 
 /** `neutral` for what has ended well, and for kinds that have no state. */

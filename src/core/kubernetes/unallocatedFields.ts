@@ -1,6 +1,6 @@
 import { presentItems } from '../base/collections';
-import type { FieldPath, JsonObject } from './json';
-import { objectAt, objectsAt } from './json';
+import type { FieldPath, JsonObject } from '../formats/json';
+import { objectAt, objectsAt } from '../formats/json';
 
 /**
  * Returns the addresses and ports that an API server would have allocated for a Service, and that are missing if it is

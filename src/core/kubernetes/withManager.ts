@@ -4,8 +4,8 @@
  * format, see `fieldOwners.ts`.
  */
 import { presentItems } from '../base/collections';
-import type { JsonObject, JsonValue } from './json';
-import { childOf, equalJson, isJsonObject, listAt, objectAt, setProperty, tryParseJson } from './json';
+import type { JsonObject, JsonValue } from '../formats/json';
+import { childOf, equalJson, isJsonObject, listAt, objectAt, setProperty, tryParseJson } from '../formats/json';
 
 const ownManager = 'etcdscope';
 

@@ -18,10 +18,11 @@
  * Therefore, an entry belongs to this write only if it is new or its time is later. A value that was restored from a
  * backup or from history has the entries of earlier writes.
  */
+
+import type { JsonObject, JsonValue } from '../formats/json';
+import { childOf, isJsonObject, listAt, objectAt, textAt, timeAt, tryParseJson } from '../formats/json';
 import type { DecodedValue } from './decodedValue';
 import { findFieldChanges } from './fieldChanges';
-import type { JsonObject, JsonValue } from './json';
-import { childOf, isJsonObject, listAt, objectAt, textAt, timeAt, tryParseJson } from './json';
 import type { ChangePath, PathPart } from './shownValue';
 import { shownPathText, shownValue, wholeObject } from './shownValue';
 

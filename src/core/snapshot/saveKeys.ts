@@ -1,7 +1,7 @@
 import { compareBytes } from '../base/bytes';
 import { yieldIfDue } from '../base/eventLoop';
 import type { KeyValue } from '../base/keyValue';
-import { writeSnapshot } from './internal/rebuild/writeSnapshot';
+import { writeSnapshot } from './internal/writing/writeSnapshot';
 
 /**
  * Writes keys that have no revisions as a snapshot, so that what reads snapshots can read them. All get revision 1.

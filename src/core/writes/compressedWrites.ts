@@ -13,9 +13,9 @@ import { yieldIfDue } from '../base/eventLoop';
 import { prefixRange } from '../base/keyRange';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { isEncryptedAtRest, readAtRestNames } from '../kubernetes/atRestLabel';
-import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { findResourceDirectory } from '../kubernetes/registryObjects';
+import { isEncryptedAtRest, readAtRestNames } from '../values/atRestLabel';
+import { isCompressedObject } from '../values/compressedStorage';
 import type { PlannedChange } from './changePlan';
 import type { ValueCodec } from './valueCodec';
 

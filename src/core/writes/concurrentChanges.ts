@@ -7,14 +7,14 @@
 
 import { hasCode } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
+import type { JsonObject } from '../formats/json';
+import { equalJson, textAt, withValueAt } from '../formats/json';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { readKey, readKeyAtRevision } from '../keyspace/readKey';
 import type { DecodedValue } from '../kubernetes/decodedValue';
-import { decodeValue } from '../kubernetes/decodeValue';
-import type { JsonObject } from '../kubernetes/json';
-import { equalJson, textAt, withValueAt } from '../kubernetes/json';
 import { withoutFields } from '../kubernetes/objectCopies';
 import { wholeObject } from '../kubernetes/shownValue';
+import { decodeValue } from '../values/decodeValue';
 import type { ChangeRebase } from './changePlan';
 import type { ValueCodec } from './valueCodec';
 import { maxWriteAttempts, pauseAfterConflict } from './writeAttempts';

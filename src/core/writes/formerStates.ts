@@ -2,7 +2,7 @@ import { LRUCache } from 'lru-cache';
 import { hexFromBytes } from '../base/bytes';
 import type { KeyValue } from '../base/keyValue';
 import type { AppliedChange } from './applyChanges';
-import type { UidReplacements } from './internal/restoration/replaceUids';
+import type { UidReplacements } from './replaceUids';
 
 /** The maximum number of states to remember: about 2 MB. */
 const maxStates = 20_000;

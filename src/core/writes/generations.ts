@@ -9,10 +9,6 @@ import { getOrCreate } from '../base/collections';
 import { throwUnless } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import type { KeyValue } from '../base/keyValue';
-import { keyText } from '../keyspace/keyText';
-import { readKey } from '../keyspace/readKey';
-import { asApiServerReads } from '../kubernetes/asApiServerReads';
-import { decodeValue } from '../kubernetes/decodeValue';
 import {
   equalJson,
   type FieldPath,
@@ -23,12 +19,16 @@ import {
   objectsAt,
   textAt,
   withValueAt,
-} from '../kubernetes/json';
+} from '../formats/json';
+import { keyText } from '../keyspace/keyText';
+import { readKey } from '../keyspace/readKey';
+import { asApiServerReads } from '../kubernetes/asApiServerReads';
 import { withoutFields } from '../kubernetes/objectCopies';
 import { placeOfStoredKey, type StoredPlace } from '../kubernetes/registryObjects';
 import { registryOfKey } from '../kubernetes/registryPath';
 import { renderJson } from '../kubernetes/renderValue';
-import { encodeEditInThread } from '../kubernetes/textThread';
+import { decodeValue } from '../values/decodeValue';
+import { encodeEditInThread } from '../values/textThread';
 import type { PlannedChange } from './changePlan';
 import { kubernetesObject } from './concurrentChanges';
 import { type ObjectSource, readObjectFacts, whatItDependsOn } from './objectLinks';

@@ -1,6 +1,6 @@
 /** How the life of an object has changed between two of its states. */
-import type { JsonObject } from '../kubernetes/json';
-import { isBeingDeleted, textAt } from '../kubernetes/json';
+import type { JsonObject } from '../formats/json';
+import { isBeingDeleted, textAt } from '../formats/json';
 
 /**
  * A change that ends the object that a person has seen: `replaced` by one with a different uid, or marked as

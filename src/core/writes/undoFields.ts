@@ -1,11 +1,11 @@
 import { throwUnless } from '../base/errors';
+import { equalJson, fieldAt, type JsonObject, objectAt, textAt, withValueAt } from '../formats/json';
 import type { DecodedValue } from '../kubernetes/decodedValue';
-import { decodeValue } from '../kubernetes/decodeValue';
-import { equalJson, fieldAt, type JsonObject, objectAt, textAt, withValueAt } from '../kubernetes/json';
 import { mergeChanges } from '../kubernetes/mergeChanges';
 import { renderJson } from '../kubernetes/renderValue';
-import { encodeEditInThread, mergeTextInThread } from '../kubernetes/textThread';
 import { kubernetesTime, withManager } from '../kubernetes/withManager';
+import { decodeValue } from '../values/decodeValue';
+import { encodeEditInThread, mergeTextInThread } from '../values/textThread';
 import type { ChangeRebase, PlannedChange } from './changePlan';
 import { kubernetesObject, rebaseIgnoringStatus } from './concurrentChanges';
 import { type Generations, templateGenerationPath } from './generations';

@@ -1,6 +1,6 @@
 /** Decrypts and encrypts the values of a change. */
 import type { KeyValue } from '../base/keyValue';
-import { decompressObject, isCompressedObject } from '../kubernetes/compressedStorage';
+import { decompressObject, isCompressedObject } from '../values/compressedStorage';
 
 /** Reads and writes values that are encrypted at rest, or that an API server has compressed. */
 export interface ValueCodec {

@@ -1,9 +1,9 @@
 /** Adapts the former value of an object before it is written again. */
 
 import type { KeyValue } from '../base/keyValue';
-import type { Binding } from './internal/restoration/binding';
-import { withBinding } from './internal/restoration/binding';
-import { replaceUids } from './internal/restoration/replaceUids';
+import type { Binding } from './binding';
+import { withBinding } from './binding';
+import { replaceUids } from './replaceUids';
 import type { ValueCodec } from './valueCodec';
 import { changedValue } from './valueCodec';
 

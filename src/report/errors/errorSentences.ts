@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { type ErrorCode, isEtcdscopeError, isOutage } from '#core/base/errors';
-import { sshHosts } from '../connectionConfiguration';
+import { sshHosts } from '#core/connections/connectionConfiguration';
 import { frontEnd } from '../frontEnd';
 import { errorTexts } from './allErrorTexts';
 import { errorSubject } from './errorSubject';

@@ -1,8 +1,8 @@
 import type { EtcdscopeError } from '#core/base/errors';
 import { listRoutes } from '#core/base/routeName';
+import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
 import type { ReadableKeyspace, WritableKeys } from '#core/keyspace/readableKeyspace';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { type ConnectionConfiguration, sshHosts } from '../connectionConfiguration';
 
 /** What the sentence about an error can say of its connection. */
 export interface KnownConnection {

@@ -3,6 +3,7 @@
 import { getOrCreate } from '#core/base/collections';
 import { isEtcdscopeError } from '#core/base/errors';
 import { fullPath } from '#core/base/regularFile';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
 import { parseInitialCluster } from '#core/diagnosis/knownMember';
 import { type LiveAnswer, readLiveAnswer } from '#core/diagnosis/liveAnswer';
@@ -11,7 +12,6 @@ import { parseEndpoints } from '#core/etcd/endpoint';
 import type { TlsOptions } from '#core/etcd/tlsOptions';
 import { distributions } from '#core/nodes/distributions';
 import { localClient, type NodeProfile } from '#core/nodes/nodeProfile';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { ProbeOptions } from '../nodes/runProbe';
 import { readPemFile } from '../readPemFile';
 import { readOnHost } from '../tunnels/nodeFinder';

@@ -2,8 +2,8 @@
 
 import type { NodeFindings } from '#capabilities/capability';
 import { summarizeNodes } from '#capabilities/diagnosis/index';
+import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
 import { diagnose } from '#core/diagnosis/diagnose';
-import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
 import type { ProbeOptions } from '../nodes/runProbe';
 import { gatherDiagnostics } from './gatherDiagnostics';
 

@@ -1,8 +1,8 @@
 import { hostname } from 'node:os';
 import { presentItems } from '#core/base/collections';
 import { throwUnless } from '#core/base/errors';
+import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
 import type { DiagnosticFile } from '#core/diagnosis/diagnosticFile';
-import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
 import type { Scope } from '../tunnels/kubectl';
 import type { ProgramTools } from '../tunnels/tunnelPrograms';
 import { askMembers, type Login, type MemberRoute } from './askMembers';

@@ -14,7 +14,7 @@ import { isSplitOff } from '#core/diagnosis/membership';
 import { isMajority } from '#core/health/memberState';
 import { listUnusedFolders, type NodeProfile } from '#core/nodes/nodeProfile';
 import type { NodeShell } from '#core/nodes/nodeShell';
-import type { StoredMember, StoredPosition } from '#core/snapshot/storedPosition';
+import type { StoredMember, StoredPosition } from '#core/wal/storedPosition';
 import { openShell } from '../nodes/openShell';
 import type { ProbeOptions } from '../nodes/runProbe';
 import type { AnsweringMember } from './compareMembers';

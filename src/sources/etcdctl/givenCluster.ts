@@ -5,7 +5,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { socketPathOf } from '#core/base/localAddresses';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { shortened } from '#report/messageText';
 import { listSpelledEndpoints, parseEndpoint, type Scheme, splitEndpoints, usesTls } from '../settings/endpointInput';
 import { endpointProblemText } from '../settings/endpointProblemText';

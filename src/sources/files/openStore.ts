@@ -14,10 +14,10 @@ import {
   chooseParts,
   classifyPartFailure,
 } from '#core/snapshot/backupParts';
-import { type FullBackup, type OpenedParts, openIncrements } from '#core/snapshot/openIncrements';
 import { describeSnapshot } from '#core/snapshot/openSnapshot';
 import { isCompressed, readPackedFormat } from '#core/snapshot/unpacking';
-import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import { type FullBackup, type OpenedParts, openIncrements } from '#core/wal/openIncrements';
+import type { WriteAheadLog } from '#core/wal/writeAheadLog';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { type UnpackedSnapshot, unpackedAt, unpackSnapshot } from './unpackSnapshot';
 

@@ -4,6 +4,8 @@ import { dirname } from 'node:path';
 import type { SurvivingFiles } from '#capabilities/source';
 import { presentItems } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
+import { listLeftOutParts } from '#core/rebuild/rebuildAccount';
+import type { RebuildSource } from '#core/rebuild/rebuildSnapshot';
 import {
   type BackupMoment,
   chooseParts,
@@ -13,8 +15,6 @@ import {
   parseBackupPart,
 } from '#core/snapshot/backupParts';
 import { findMemberFiles } from '#core/snapshot/findDatabase';
-import { listLeftOutParts } from '#core/snapshot/rebuildAccount';
-import type { RebuildSource } from '#core/snapshot/rebuildSnapshot';
 import { readPackedFormat } from '#core/snapshot/unpacking';
 import { openFileSource } from '../openFileSource';
 import type { FileOpening } from './fileOpening';

@@ -1,7 +1,7 @@
 /** The etcd of the machine that this process runs on. */
 
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { localClient, type NodeProfile } from '#core/nodes/nodeProfile';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { readProfile } from './readProfile';
 import { runProbe } from './runProbe';
 

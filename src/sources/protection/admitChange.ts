@@ -7,10 +7,10 @@
 import { mayBeProduction, refuseIfReadOnly, unknownProtectionError, withProtection } from '#capabilities/protection';
 import type { ClusterSource } from '#capabilities/source';
 import { EtcdscopeError } from '#core/base/errors';
+import { type ConnectionConfiguration, describeAddress } from '#core/connections/connectionConfiguration';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { lockValues } from '#core/etcd/valueLock';
 import { writerKey } from '#core/etcd/writerKey';
-import { type ConnectionConfiguration, describeAddress } from '#report/connectionConfiguration';
 import { decideProtection } from './decideProtection';
 import { type Membership, membershipOf } from './matchCluster';
 

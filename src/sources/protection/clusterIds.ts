@@ -6,8 +6,12 @@
 import { LRUCache } from 'lru-cache';
 import { throwIfUnexpected } from '#core/base/errors';
 import { readRecord, readStoredRecord, recordPath, type StateRecord, updateRecord } from '#core/base/stateRecords';
+import {
+  type ConnectionAddress,
+  type ConnectionConfiguration,
+  describeAddress,
+} from '#core/connections/connectionConfiguration';
 import type { EtcdReader } from '#core/etcd/etcdReader';
-import { type ConnectionAddress, type ConnectionConfiguration, describeAddress } from '#report/connectionConfiguration';
 import { readTlsFiles } from '../readTlsFiles';
 
 /** Milliseconds. A marked connection can belong to a network that is not reachable now, and must not hold up others. */

@@ -1,7 +1,7 @@
 /** Read-only and production are set on a connection, but protect its cluster, however that is reached. */
 
 import type { Protection } from '#capabilities/protection';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { type Membership, matchCluster } from './matchCluster';
 
 /**

@@ -4,15 +4,15 @@ import { networkInterfaces } from 'node:os';
 import { LRUCache } from 'lru-cache';
 import { isOutage, throwIfUnexpected } from '#core/base/errors';
 import { isLoopback } from '#core/base/localAddresses';
-import { parseEndpoints } from '#core/etcd/endpoint';
-import type { EtcdReader } from '#core/etcd/etcdReader';
-import type { ClusterMember } from '#core/etcd/memberStatus';
 import {
   type ConnectionAddress,
   type ConnectionConfiguration,
   describeAddress,
   sshHosts,
-} from '#report/connectionConfiguration';
+} from '#core/connections/connectionConfiguration';
+import { parseEndpoints } from '#core/etcd/endpoint';
+import type { EtcdReader } from '#core/etcd/etcdReader';
+import type { ClusterMember } from '#core/etcd/memberStatus';
 import { findClusterIds } from './clusterIds';
 import { lookUpHost } from './lookUpHost';
 

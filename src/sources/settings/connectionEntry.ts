@@ -2,7 +2,6 @@ import { isAbsolute } from 'node:path';
 import { parseMaxAge } from '#capabilities/backups/check/maxAge';
 import { isRecord } from '#core/base/collections';
 import { parseRemotePath } from '#core/base/remotePath';
-import { isPolicyRule } from '#core/encryption/writtenPolicy';
 import {
   type ConnectionColor,
   type ConnectionConfiguration,
@@ -10,7 +9,8 @@ import {
   connectionColors,
   type EtcdPods,
   toSshField,
-} from '#report/connectionConfiguration';
+} from '#core/connections/connectionConfiguration';
+import { isPolicyRule } from '#core/encryption/writtenPolicy';
 import { type EndpointProblem, parseEndpoint, type Scheme, schemeOf } from './endpointInput';
 
 /**

@@ -1,4 +1,4 @@
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 
 /** Finds a connection by its id, or by a name that only one has. */
 export function connectionNamed<T extends Pick<ConnectionConfiguration, 'id' | 'name'>>(

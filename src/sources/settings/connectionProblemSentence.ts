@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { connectionColors } from '#report/connectionConfiguration';
+import { connectionColors } from '#core/connections/connectionConfiguration';
 import { numberText, shortened } from '#report/messageText';
 import type { ConfigurationProblem } from './connectionEntry';
 

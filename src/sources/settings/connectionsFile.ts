@@ -1,7 +1,7 @@
 /** Exports and imports connections as a file, for a colleague or a different machine. An imported file is untrusted. */
 import { EtcdscopeError } from '#core/base/errors';
 import { isLaterVersion } from '#core/base/storedFormats';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 import { parseSettingsText } from './parseSettingsText';
 

@@ -1,6 +1,6 @@
 import { isRecord } from '#core/base/collections';
 import { isLaterVersion } from '#core/base/storedFormats';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 
 export interface ParsedConnections {

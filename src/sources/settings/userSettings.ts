@@ -7,7 +7,7 @@ import { isRecord } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
 import { statRegularFile } from '#core/base/regularFile';
 import { readTextFile } from '#core/base/textFile';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { ConfigurationProblem } from './connectionEntry';
 import { listSpelledEndpoints } from './endpointInput';
 import { parseConnections } from './parseConnections';

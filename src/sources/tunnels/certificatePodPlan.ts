@@ -3,7 +3,7 @@
  */
 
 import { posix } from 'node:path';
-import { type JsonObject, type JsonValue, listAt } from '#core/kubernetes/json';
+import { type JsonObject, type JsonValue, listAt } from '#core/formats/json';
 import { distributions } from '#core/nodes/distributions';
 import type { ClientFiles } from '#core/nodes/nodeSetup';
 import { type PodPlan, podLifetimeSeconds } from '#report/certificatePodQuestion';

@@ -5,7 +5,7 @@ import {
   sshHosts,
   toSshField,
   withoutPasswordSecret,
-} from '#report/connectionConfiguration';
+} from '#core/connections/connectionConfiguration';
 import { listEtcdPods, type Scope } from './kubectl';
 import { type FoundEtcd, findOnHost } from './nodeFinder';
 import { findInNamespace } from './podFinder';

@@ -1,8 +1,8 @@
 /** Pods, Secrets and port forwards through the kubectl program, with the user's own kubeconfig and its plugins. */
 import { getOrCreate } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
-import { type JsonValue, listAt } from '#core/kubernetes/json';
-import type { EtcdPods } from '#report/connectionConfiguration';
+import type { EtcdPods } from '#core/connections/connectionConfiguration';
+import { type JsonValue, listAt } from '#core/formats/json';
 import {
   checkedName,
   type Invocation,

@@ -2,8 +2,8 @@
 
 import { posix } from 'node:path';
 import { shellWord, singleQuoted } from '#core/base/shellQuoting';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { allDistributions } from '#core/nodes/distributions';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { mayExist } from '../nodes/probeScript';
 import { type ProbeOutput, runProbe } from '../nodes/runProbe';
 import { openRootShell, rootError } from './rootShell';

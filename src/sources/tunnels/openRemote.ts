@@ -3,8 +3,8 @@
  */
 
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
+import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
 import type { Transport } from '#core/etcd/transport';
-import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
 import type { OpenedCluster } from '../openedConnection';
 import { type PodApprover, readThroughPod } from './certificatePod';
 import { kubectlForwarder, readReferences } from './kubectl';

@@ -1,6 +1,6 @@
 /** Finds the etcd clusters that run in Kubernetes, and the Secrets with their certificates. Reads no Secret. */
 
-import { fieldAt, type JsonValue, listAt, objectAt } from '#core/kubernetes/json';
+import { fieldAt, type JsonValue, listAt, objectAt } from '#core/formats/json';
 import { findClientFiles } from './certificatePodPlan';
 import { advertisedUrlOf, getObjects, nameGrammar } from './kubectl';
 import type { FoundEtcd, Reach } from './nodeFinder';

@@ -1,6 +1,6 @@
 /** Finds the Secret from which a container gets a value, by what its Pod states. */
 
-import { type JsonValue, listAt } from '#core/kubernetes/json';
+import { type JsonValue, listAt } from '#core/formats/json';
 import { textOrEmpty } from './tunnelPrograms';
 
 /**

@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import type { Readable, Writable } from 'node:stream';
 import { EtcdscopeError, throwIfAborted } from '#core/base/errors';
-import { type JsonValue, textAt } from '#core/kubernetes/json';
+import { type JsonValue, textAt } from '#core/formats/json';
 import type { TunnelReason } from '#report/errors/texts/tunnelTexts';
 import { shortened } from '#report/messageText';
 import { type Asking, serveQuestions } from './askpass';

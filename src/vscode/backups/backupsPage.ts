@@ -9,9 +9,9 @@ import {
   keysFolder,
 } from '#capabilities/backups/index';
 import { throwIfUnexpected } from '#core/base/errors';
+import { type ConnectionConfiguration, isCluster, sshHosts } from '#core/connections/connectionConfiguration';
 import { commands } from '#manifest/commands';
 import { about } from '#report/buttons';
-import { type ConnectionConfiguration, isCluster, sshHosts } from '#report/connectionConfiguration';
 import { errorSentence } from '#report/errors/errorSentences';
 import { shortened } from '#report/messageText';
 import { fetchFile, openBackupAccess } from '#sources/backups/index';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { AnswerOf } from '#capabilities/answer';
 import { describeSystem, isDataDirectory, restoreGuideCapability } from '#capabilities/backups/index';
+import { isCluster } from '#core/connections/connectionConfiguration';
 import { distributions } from '#core/nodes/distributions';
 import { usualDataDirectory } from '#core/nodes/nodePaths';
 import { type System, systems } from '#core/nodes/nodeSetup';
-import { isCluster } from '#report/connectionConfiguration';
 import { shortened } from '#report/messageText';
 import { connectedSource, isSample } from '../shared/connections/connectedSource';
 import type { Connection } from '../shared/connections/connection';

@@ -5,6 +5,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { FileSource } from '#capabilities/source';
 import { EtcdscopeError, hasCode } from '#core/base/errors';
+import { isFile, type LogSources, sourceKind } from '#core/connections/connectionConfiguration';
 import {
   type BackupPart,
   chooseParts,
@@ -14,7 +15,6 @@ import {
 } from '#core/snapshot/backupParts';
 import { commands } from '#manifest/commands';
 import { views } from '#manifest/ids';
-import { isFile, type LogSources, sourceKind } from '#report/connectionConfiguration';
 import { errorSentence } from '#report/errors/errorSentences';
 import { shortened } from '#report/messageText';
 import { type FileKind, looksLikeLog, otherKind } from '#sources/files/fileKind';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import type * as vscode from 'vscode';
-import type { LogSources } from '#report/connectionConfiguration';
+import type { LogSources } from '#core/connections/connectionConfiguration';
 import type { ConnectionSettings } from '../shared/connections/connectionSettings';
 import type { OpenSnapshots, SnapshotEntry } from '../shared/connections/snapshot/snapshotList';
 import type { Services } from '../shared/services';

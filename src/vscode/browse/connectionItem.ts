@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
-import { type ConnectionConfiguration, wayText } from '#report/connectionConfiguration';
+import { type ConnectionConfiguration, wayText } from '#core/connections/connectionConfiguration';
 import { nameText, numberText } from '#report/messageText';
 import { type Connection, isKine, isReadOnly } from '../shared/connections/connection';
 import { type ConnectionNode, nodeId } from './treeNode';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
-import { wayText } from '#report/connectionConfiguration';
+import { wayText } from '#core/connections/connectionConfiguration';
 import { errorSentence, errorSummary, failureSentence } from '#report/errors/errorSentences';
 import { kineSentence } from '#report/kineSentence';
 import { numberText, shortened } from '#report/messageText';

@@ -7,7 +7,7 @@ import { getOrCreate } from '#core/base/collections';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 import { EtcdscopeError, hasCode, isOutage } from '#core/base/errors';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { Connection, Connections } from '../shared/connections/connection';
 import type { KeyChange } from '../shared/writes/keyChanges';
 import { type AdjacentPage, hasPage } from './adjacentPages';

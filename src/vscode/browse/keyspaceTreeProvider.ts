@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { equalBytes } from '#core/base/bytes';
 import { getOrCreate, presentItems } from '#core/base/collections';
 import { DisposableOwner } from '#core/base/disposable';
-import { isCluster } from '#report/connectionConfiguration';
+import { isCluster } from '#core/connections/connectionConfiguration';
 import { type Connection, etcdPrefixesOf } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
 import type { AllClustersRow } from './allClustersItem';

@@ -6,7 +6,7 @@ import { sourceGaps } from '#capabilities/sourceGaps';
 import { presentItems } from '#core/base/collections';
 import { isIncompleteAt } from '#core/keyspace/keyspaceReader';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import type { WriteAheadLog } from '#core/wal/writeAheadLog';
 import { failureSentence } from '#report/errors/errorSentences';
 import { numberText } from '#report/messageText';
 import type { Connection, Connections } from '../shared/connections/connection';

@@ -1,5 +1,5 @@
 import { basename, dirname, join } from 'node:path';
-import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
 import { usesTls } from '#sources/settings/endpointInput';
 
 /** A connection before it is saved in the settings. */

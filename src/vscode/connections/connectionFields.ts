@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ConnectionColor, connectionColors } from '#report/connectionConfiguration';
+import { type ConnectionColor, connectionColors } from '#core/connections/connectionConfiguration';
 import { numberText } from '#report/messageText';
 import { askChoice, askText, askTrimmedText } from './quickInputs';
 import { type Answer, mapAnswer, type StepPlace } from './stepSequence';

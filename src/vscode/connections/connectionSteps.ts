@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdscopeError } from '#core/base/errors';
 import { isUnencrypted } from '#core/base/localAddresses';
-import { sshHosts } from '#report/connectionConfiguration';
+import { sshHosts } from '#core/connections/connectionConfiguration';
 import { errorSummary } from '#report/errors/errorSentences';
 import { shortened } from '#report/messageText';
 import { usesTls } from '#sources/settings/endpointInput';

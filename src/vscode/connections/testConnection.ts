@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { Source } from '#capabilities/source';
 import { hasCode } from '#core/base/errors';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { collectMembers } from '#core/health/collectMembers';
 import type { ClusterFacts, MemberFacts } from '#core/health/healthFacts';
 import { hasSharedEndpoint } from '#core/health/quorum';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { errorSentence } from '#report/errors/errorSentences';
 import { problemText } from '#report/errors/problemText';
 import { intermediaryTexts } from '#report/intermediaryText';

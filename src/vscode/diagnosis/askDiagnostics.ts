@@ -2,7 +2,7 @@ import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
-import { isCluster, sshHosts } from '#report/connectionConfiguration';
+import { isCluster, sshHosts } from '#core/connections/connectionConfiguration';
 import { shortened } from '#report/messageText';
 import { type DiagnosticsSources, sourcesOfConnection } from '#sources/diagnostics/gatherDiagnostics';
 import { listContexts } from '#sources/tunnels/kubectl';

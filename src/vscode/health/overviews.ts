@@ -9,9 +9,9 @@ import {
 } from '#capabilities/health/index';
 import { isRecord } from '#core/base/collections';
 import { type Disposable, DisposableOwner } from '#core/base/disposable';
+import { isCluster, sourceKind } from '#core/connections/connectionConfiguration';
 import { commands } from '#manifest/commands';
 import { about } from '#report/buttons';
-import { isCluster, sourceKind } from '#report/connectionConfiguration';
 import type { ReportView } from '#report/reportView';
 import { sentencesOf } from '#report/sentences';
 import type { Connection } from '../shared/connections/connection';

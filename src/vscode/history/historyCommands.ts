@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { changedFields, type RevisionRow, type SourcedRevision } from '#capabilities/history/index';
-import { lineOfChange } from '#core/kubernetes/fieldLines';
-import { readNodesInThread } from '#core/kubernetes/textThread';
+import { lineOfChange } from '#core/values/fieldLines';
+import { readNodesInThread } from '#core/values/textThread';
 import { commands } from '#manifest/commands';
 import { lastSegment } from '#report/keyInput';
 import { numberText } from '#report/messageText';

@@ -13,8 +13,8 @@ import {
 import { keyDeletion } from '#capabilities/keys/shared/deletionChanges';
 import { revertWrite } from '#capabilities/keys/shared/revertWrite';
 import { presentItems } from '#core/base/collections';
-import type { TimelineWrite } from '#core/inspection/changeTimeline';
 import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
+import type { TimelineWrite } from '#core/why/changeTimeline';
 import { commands } from '#manifest/commands';
 import type { LineAction } from '#protocol/history';
 import { quoted } from '#report/keyInput';

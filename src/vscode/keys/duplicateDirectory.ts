@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ChangedCopies } from '#capabilities/keys/shared/keyMoves';
+import { createReplacer, planReplacements, reviewedCopies } from '#capabilities/search/shared/planReplacements';
+import type { TextChange } from '#capabilities/search/shared/replaceInValue';
 import { skippedSentences } from '#capabilities/search/shared/skippedValues';
 import { concatBytes } from '#core/base/bytes';
 import { keyText } from '#core/keyspace/keyText';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import { readableReader } from '../shared/connections/connectedSource';
 import { showInformationMessage, showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
-import { createReplacer, planReplacements, reviewedCopies } from '../shared/replacements/planReplacements';
-import type { TextChange } from '../shared/replacements/replaceInValue';
 import { reviewReplacements } from '../shared/replacements/reviewReplacements';
 import type { Services } from '../shared/services';
 import { loadMessageTypes } from '../shared/values/messageTypeSettings';

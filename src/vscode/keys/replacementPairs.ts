@@ -1,4 +1,4 @@
-import type { TextChange } from '../shared/replacements/replaceInValue';
+import type { TextChange } from '#capabilities/search/shared/replaceInValue';
 
 /** Between a text and its replacement. */
 const arrow = /\s*(?:→|->|=>)\s*/y;

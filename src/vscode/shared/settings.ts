@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { settings } from '#manifest/ids';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 
 /**
  * Reads the settings. Numbers are limited to their range, and values of a wrong type are replaced with the defaults of

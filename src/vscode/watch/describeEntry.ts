@@ -1,10 +1,10 @@
 import type { OpenedValue, OpenOptions } from '#capabilities/encryption/shared/atRestValues';
 import { hasCode, isEtcdscopeError } from '#core/base/errors';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
-import type { DescribedChange } from '#core/kubernetes/describeChange';
-import { type describeChange, describeDecryptedChange } from '#core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { WriteOrigin } from '#core/kubernetes/writeOrigin';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
+import type { DescribedChange } from '#core/values/describeChange';
+import { type describeChange, describeDecryptedChange } from '#core/values/describeChange';
 import type { EventEntry } from './listEntry';
 
 export interface DescribeTools {

@@ -3,7 +3,7 @@ import { bytesFromText, equalBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { isSecretText } from '#core/kubernetes/secretKeys';
-import { decodeContent } from '#core/kubernetes/unpackValue';
+import { decodeContent } from '#core/values/unpackValue';
 
 /** The maximum size of a value that fills the bar, in bytes. It is checked for secrets with each selected row. */
 const maxBytes = 64 * 1024;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '#core/base/errors';
-import type { DescribedChange } from '#core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { DescribedChange } from '#core/values/describeChange';
 import type { EventView, RowView } from '#protocol/watch';
 import { unreadText, writerWords } from '#report/changeWords';
 import { millisecondsText, numberText, numberTexts, textLanguage } from '#report/messageText';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { DescribedChange } from '#core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import type { DescribedChange } from '#core/values/describeChange';
 import { changeWords } from '#report/changeWords';
 import { eventWords } from '#report/eventWords';
 import { nameOfKey } from '../shared/writeLists/rowNames';

@@ -1,6 +1,6 @@
 import type { WatchEvent } from '#core/etcd/watchKeys';
-import { isLeaseRenewal } from '#core/kubernetes/leaseRenewal';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { isLeaseRenewal } from '#core/values/leaseRenewal';
 import type { ChangeKind } from '#protocol/watch';
 import { nameOfKey } from '../shared/writeLists/rowNames';
 import type { Mark } from '../shared/writeLists/watchRun';

@@ -1,5 +1,5 @@
-import { hasPrefixAt } from '#core/kubernetes/atRestLabel';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { hasPrefixAt } from '#core/values/atRestLabel';
 import { maxChoices } from '#protocol/watch';
 import { nameOfKey } from '../shared/writeLists/rowNames';
 

@@ -8,11 +8,11 @@
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { decodeValue } from '#core/kubernetes/decodeValue';
+import { decodeValue } from '#core/values/decodeValue';
 import { type AnyObject, type RecordedWrite, recordedWrites } from '#test/support/recordedIncidents';
 import { compare, inOwnProcess, type Work } from '#test/support/sideBySide';
 import { temporaryFolder } from '#test/support/temporaryFolder';
-import { guardedPut, LogWriter, message } from '#test/unit/core/snapshot/logWriter';
+import { guardedPut, LogWriter, message } from '#test/unit/core/wal/logWriter';
 
 const rounds = 5;
 const nodes = 1000;

@@ -12,14 +12,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeDocument } from '#capabilities/values/shared/encodeDocument';
 import { reviewWrites } from '#capabilities/values/shared/reviewWrites';
 import { bytesFromText } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
+import { ObjectText } from '#core/formats/objectText';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { shapeOfKind } from '#core/kubernetes/fieldShapes';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
-import { ObjectText } from '#core/kubernetes/objectText';
 import { cursorAt, proposalsAt } from '#core/kubernetes/proposals';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderYaml } from '#core/kubernetes/renderValue';
-import { prepareValidation } from '#core/kubernetes/textThread';
+import { decodeValue } from '#core/values/decodeValue';
+import { prepareValidation } from '#core/values/textThread';
 
 const rounds = 15;
 const linesOfContainer = 50;

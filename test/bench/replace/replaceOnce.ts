@@ -3,6 +3,8 @@
  * `node replaceOnce.js ENDPOINT KEYS [TEXT REPLACEMENT]`. Without a text, reads all values and writes them back. Prints
  * one line of JSON.
  */
+
+import { createReplacer, planReplacements } from '#capabilities/search/shared/planReplacements';
 import { bytesFromText } from '#core/base/bytes';
 import { batchesOf } from '#core/base/collections';
 import type { EtcdStore } from '#core/etcd/etcdStore';
@@ -10,7 +12,6 @@ import { openEtcd } from '#core/etcd/openEtcd';
 import { walkValues } from '#core/keyspace/walkValues';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { rewriteValues } from '#core/writes/rewriteValues';
-import { createReplacer, planReplacements } from '#vscode/shared/replacements/planReplacements';
 
 const prefix = bytesFromText('/app/');
 /** The keys of one transaction: the default of --max-txn-ops. */

@@ -15,10 +15,10 @@ import { prefixRange } from '#core/base/keyRange';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { readPastKeys } from '#core/keyspace/readKey';
+import { carryOutRestoration, type FormerKey, planRestoration } from '#core/restoration/restoration';
+import { findRestoreObstacles } from '#core/restoration/restoreObstacles';
 import { applyChanges } from '#core/writes/applyChanges';
 import { planChanges } from '#core/writes/changePlan';
-import { carryOutRestoration, type FormerKey, planRestoration } from '#core/writes/restoration';
-import { findRestoreObstacles } from '#core/writes/restoreObstacles';
 import { plainCodec } from '#core/writes/valueCodec';
 import { startEtcd } from '#test/support/etcd/index';
 

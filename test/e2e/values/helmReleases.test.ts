@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText } from '#core/base/bytes';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { closeAllEditors, waitForActiveTab } from '../support/editor';

@@ -6,7 +6,7 @@ import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { commands } from '#manifest/commands';
 import { eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
-import { LogWriter, message, put } from '#test/unit/core/snapshot/logWriter';
+import { LogWriter, message, put } from '#test/unit/core/wal/logWriter';
 import { snapshotEntry } from '#vscode/backups/snapshotEntry';
 import { answering, scriptDialogs } from '../scriptedDialogs';
 import { pressHistoryButton, showDeleted, untilHistory, writeFromLine } from '../shownHistory';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText, equalBytes } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
-import type { JsonObject } from '#core/kubernetes/json';
+import type { JsonObject } from '#core/formats/json';
+import { encodeEdit } from '#core/kubernetes/encodeEdit';
 import { renderYaml } from '#core/kubernetes/renderValue';
+import { decodeValue } from '#core/values/decodeValue';
 import { commands } from '#manifest/commands';
 import { settings } from '#manifest/ids';
 import { assertIncludes, eventually } from '#test/support/eventually';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
-import type { JsonObject } from '#core/kubernetes/json';
+import type { JsonObject } from '#core/formats/json';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeValue } from '#core/values/decodeValue';
 import { commands } from '#manifest/commands';
 import { assertIncludes, assertSome, eventually } from '#test/support/eventually';
 import { answering } from '../scriptedDialogs';

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { fieldAt } from '#core/kubernetes/json';
+import { fieldAt } from '#core/formats/json';
+import { decodeValue } from '#core/values/decodeValue';
 import { commands } from '#manifest/commands';
 import {
   compressedRecording,

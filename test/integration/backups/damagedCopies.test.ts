@@ -8,10 +8,10 @@ import { cp, readdir, readFile, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { presentItems } from '#core/base/collections';
 import { hasCode } from '#core/base/errors';
+import { isRebuildCertain, keyClasses, type RebuildAccount } from '#core/rebuild/rebuildAccount';
+import { rebuildSnapshot } from '#core/rebuild/rebuildSnapshot';
 import { readDatabaseLayout } from '#core/snapshot/databaseLayout';
 import { openForReading, openSnapshot } from '#core/snapshot/openSnapshot';
-import { isRebuildCertain, keyClasses, type RebuildAccount } from '#core/snapshot/rebuildAccount';
-import { rebuildSnapshot } from '#core/snapshot/rebuildSnapshot';
 import {
   assertWorks,
   type DeadMember,

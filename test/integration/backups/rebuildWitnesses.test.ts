@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { latin1FromBytes } from '#core/base/bytes';
-import { leaseEntry } from '#core/snapshot/internal/rebuild/writeSnapshot';
+import { leaseEntry } from '#core/snapshot/internal/writing/writeSnapshot';
 import { runCommandLine } from '#test/support/commandLine';
 import { withRestored } from '#test/support/etcd/deadMember';
 import { etcdVersionUnderTest, startEtcd } from '#test/support/etcd/index';

@@ -1,8 +1,8 @@
 /** How a connection follows its cluster through an outage. What the tree shows then: test/e2e/outage.test.ts. */
 import assert from 'node:assert/strict';
 import type { EtcdscopeError } from '#core/base/errors';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { openEtcd } from '#core/etcd/openEtcd';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { createOpenConnection } from '#sources/openConnection';
 import { type RunningEtcd, withEtcd } from '#test/support/etcd/index';
 import { assertSome, eventually } from '#test/support/eventually';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import dns from 'node:dns/promises';
 import { writeFile } from 'node:fs/promises';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { openEtcd } from '#core/etcd/openEtcd';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { openClusterSource } from '#sources/openCluster';
 import { grantWriter } from '#sources/protection/admitChange';
 import { decideProtection } from '#sources/protection/decideProtection';

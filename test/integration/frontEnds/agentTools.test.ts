@@ -12,7 +12,7 @@ import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionCo
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { currentRevision } from '#core/keyspace/readKey';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { saveSnapshot } from '#core/operations/saveSnapshot';
 import { commandLinePath, plainEnvironment } from '#test/support/commandLine';

@@ -8,7 +8,7 @@ import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionCo
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { readKey } from '#core/keyspace/readKey';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
 import { runCommandLine } from '#test/support/commandLine';
 import {
   compressedRecording,

@@ -11,7 +11,7 @@ import { type CapabilityName, capabilities, capabilityNames } from '#capabilitie
 import { outputsOf } from '#cli/capabilityCommand';
 import { bytesFromText, concatBytes } from '#core/base/bytes';
 import { batchesOf } from '#core/base/collections';
-import { compressedPrefix } from '#core/kubernetes/atRestLabel';
+import { compressedPrefix } from '#core/values/atRestLabel';
 import { type Ended, runCommandLine } from '#test/support/commandLine';
 import { withoutPagesOf } from '#test/support/etcd/damagedFiles';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';

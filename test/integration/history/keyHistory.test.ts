@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '#core/base/bytes';
-import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
+import { openWriteAheadLog } from '#core/wal/openWriteAheadLog';
 import { runCommandLine } from '#test/support/commandLine';
 import { withEtcd } from '#test/support/etcd/index';
 import { sourceOver } from '#test/support/sources';

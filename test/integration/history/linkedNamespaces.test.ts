@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { whatChanged } from '#core/inspection/whatChanged';
 import { keyText } from '#core/keyspace/keyText';
+import { whatChanged } from '#core/why/whatChanged';
 import { runCommandLine } from '#test/support/commandLine';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 

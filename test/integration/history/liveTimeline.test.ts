@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { whatChangedCapability } from '#capabilities/history/whatChanged/whatChangedCapability';
 import { bytesFromText } from '#core/base/bytes';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { whatChanged } from '#core/inspection/whatChanged';
+import { whatChanged } from '#core/why/whatChanged';
 import { textOfReport } from '#report/writers/reportText';
 import { runCommandLine } from '#test/support/commandLine';
 import { type RunningEtcd, startEtcd, withEtcd } from '#test/support/etcd/index';

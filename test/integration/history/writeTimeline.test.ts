@@ -7,7 +7,7 @@ import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { isInRange, prefixRange } from '#core/base/keyRange';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { type WatchEvent, writeOfEvent } from '#core/etcd/watchKeys';
-import { describeChange } from '#core/kubernetes/describeChange';
+import { describeChange } from '#core/values/describeChange';
 import { openFileSource } from '#sources/openFileSource';
 import { withEtcd } from '#test/support/etcd/index';
 import { putTogether } from '#test/support/putTogether';

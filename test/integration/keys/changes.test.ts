@@ -4,13 +4,13 @@ import { prefixRange } from '#core/base/keyRange';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
+import { undoChanges, undoDeletion, undoOf } from '#core/restoration/undo';
 import { applyChanges, type ChangeReport } from '#core/writes/applyChanges';
 import { type DesiredKey, planChanges } from '#core/writes/changePlan';
 import { continueChanges } from '#core/writes/continueChanges';
 import { FormerStates } from '#core/writes/formerStates';
 import { planDeletion } from '#core/writes/planDeletion';
 import { sparedKeys } from '#core/writes/sparedKeys';
-import { undoChanges, undoDeletion, undoOf } from '#core/writes/undo';
 import { type RunningEtcd, rejectsWith, startEtcd } from '#test/support/etcd/index';
 import { seededRandom } from '#test/support/seededRandom';
 

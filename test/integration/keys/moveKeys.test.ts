@@ -5,13 +5,13 @@ import type { KeyValue } from '#core/base/keyValue';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { walkValues } from '#core/keyspace/walkValues';
+import { undoChanges } from '#core/restoration/undo';
 import { applyChanges } from '#core/writes/applyChanges';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import { planChanges } from '#core/writes/changePlan';
 import { FormerStates } from '#core/writes/formerStates';
 import { moveConflicts } from '#core/writes/moveConflicts';
 import { isMoveRepeatable, moveKeys, undoMove } from '#core/writes/moveKeys';
-import { undoChanges } from '#core/writes/undo';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { seededRandom } from '#test/support/seededRandom';
 

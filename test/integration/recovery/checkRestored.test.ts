@@ -4,9 +4,9 @@ import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { keyText } from '#core/keyspace/keyText';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { checkRestored, type RestorationCheck, type RestoredKey, restoredKeys } from '#core/restoration/checkRestored';
 import { applyChanges } from '#core/writes/applyChanges';
 import { planChanges } from '#core/writes/changePlan';
-import { checkRestored, type RestorationCheck, type RestoredKey, restoredKeys } from '#core/writes/checkRestored';
 import { type RunningEtcd, startEtcd, startRestorableEtcd } from '#test/support/etcd/index';
 
 interface StoredObject {

@@ -9,34 +9,34 @@ import { compareKeyspaces, type KeyDifference } from '#core/keyspace/compareKeys
 import { keyText } from '#core/keyspace/keyText';
 import { isInNamespace, isShortLived } from '#core/kubernetes/registryObjects';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
-import { applyChanges } from '#core/writes/applyChanges';
-import { planChanges } from '#core/writes/changePlan';
-import { holdsWatchedObjects, watchedWith } from '#core/writes/distinctRevisions';
-import { FormerStates } from '#core/writes/formerStates';
-import { applyReturning } from '#core/writes/internal/restoration/applyReturning';
-import { planReturn } from '#core/writes/internal/restoration/planReturn';
-import { takenClaims } from '#core/writes/internal/restoration/takenClaims';
-import { moveKeys } from '#core/writes/moveKeys';
-import { readObjectLinks } from '#core/writes/objectLinks';
-import { planDeletion } from '#core/writes/planDeletion';
+import { applyReturning } from '#core/restoration/internal/applyReturning';
+import { planReturn } from '#core/restoration/internal/planReturn';
+import { takenClaims } from '#core/restoration/internal/takenClaims';
 import {
   carryOutRestoration,
   type FormerKey,
   planRestoration,
   type RestorationPlan,
   type RestorationReport,
-} from '#core/writes/restoration';
-import { returningChanges } from '#core/writes/returningChanges';
+} from '#core/restoration/restoration';
+import { returningChanges } from '#core/restoration/returningChanges';
+import { areSameExceptUids, sameExceptUids } from '#core/restoration/sameExceptUids';
+import { undoChanges, undoDeletion } from '#core/restoration/undo';
+import { applyChanges } from '#core/writes/applyChanges';
+import { planChanges } from '#core/writes/changePlan';
+import { holdsWatchedObjects, watchedWith } from '#core/writes/distinctRevisions';
+import { FormerStates } from '#core/writes/formerStates';
+import { moveKeys } from '#core/writes/moveKeys';
+import { readObjectLinks } from '#core/writes/objectLinks';
+import { planDeletion } from '#core/writes/planDeletion';
 import { hasApiServer } from '#core/writes/runningApiServers';
-import { areSameExceptUids, sameExceptUids } from '#core/writes/sameExceptUids';
-import { undoChanges, undoDeletion } from '#core/writes/undo';
 import { plainCodec, type ValueCodec } from '#core/writes/valueCodec';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { eventually } from '#test/support/eventually';
 import { storedKeys } from '#test/support/kubernetesA';
 import { ownedObjects } from '#test/support/ownedObjects';
 
-/** What garbage collection and controllers do is described in src/core/writes/internal/restoration/planReturn.ts. */
+/** What garbage collection and controllers do is described in src/core/restoration/internal/planReturn.ts. */
 describe('restoring Kubernetes objects', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;

@@ -4,7 +4,7 @@ import { valueCodec } from '#capabilities/encryption/shared/connectionCodec';
 import { listComparison } from '#capabilities/recovery/compare/compareSources';
 import { emptyBytes } from '#core/base/bytes';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { carryOutRestoration, planRestoration } from '#core/writes/restoration';
+import { carryOutRestoration, planRestoration } from '#core/restoration/restoration';
 import { plainCodec, type ValueCodec } from '#core/writes/valueCodec';
 import { startEtcd } from '#test/support/etcd/index';
 import { ownedObjects } from '#test/support/ownedObjects';

@@ -1,17 +1,5 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { bytesFromText, hexFromBytes, textFromBytes } from '#core/base/bytes';
-import { prefixRange } from '#core/base/keyRange';
-import type { EtcdStore } from '#core/etcd/etcdStore';
-import { openEtcd } from '#core/etcd/openEtcd';
-import { searchValues } from '#core/inspection/searchValues';
-import { keyText } from '#core/keyspace/keyText';
-import { readSchemaFile } from '#core/kubernetes/internal/messages/readSchemaFile';
-import { registryPrefixes } from '#core/kubernetes/registryPath';
-import type { ValueQuery } from '#core/kubernetes/valueQuery';
-import { moveKeys } from '#core/writes/moveKeys';
-import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
-import { repositoryRoot } from '#test/support/repositoryRoot';
 import {
   chosenPlace,
   createReplacer,
@@ -21,8 +9,20 @@ import {
   reviewedCopies,
   wantedIn,
   withoutInvalid,
-} from '#vscode/shared/replacements/planReplacements';
-import { type TextChange, valueReplacer } from '#vscode/shared/replacements/replaceInValue';
+} from '#capabilities/search/shared/planReplacements';
+import { type TextChange, valueReplacer } from '#capabilities/search/shared/replaceInValue';
+import { bytesFromText, hexFromBytes, textFromBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { openEtcd } from '#core/etcd/openEtcd';
+import { readSchemaFile } from '#core/formats/readSchemaFile';
+import { searchValues } from '#core/inspection/searchValues';
+import { keyText } from '#core/keyspace/keyText';
+import { registryPrefixes } from '#core/kubernetes/registryPath';
+import type { ValueQuery } from '#core/values/valueQuery';
+import { moveKeys } from '#core/writes/moveKeys';
+import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { repositoryRoot } from '#test/support/repositoryRoot';
 
 const connectionId = 'test';
 

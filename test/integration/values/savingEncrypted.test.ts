@@ -10,16 +10,16 @@ import { ConnectionVaults } from '#capabilities/encryption/shared/vaultsByConnec
 import { bytesFromText, textFromBytes } from '#core/base/bytes';
 import { Emitter } from '#core/base/emitter';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { decryptAtRest } from '#core/encryption/decryptAtRest';
 import { encryptAtRest } from '#core/encryption/encryptAtRest';
 import { parseAtRest } from '#core/encryption/parseAtRest';
 import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { decodeValue } from '#core/kubernetes/decodeValue';
 import { renderYaml } from '#core/kubernetes/renderValue';
+import { decodeValue } from '#core/values/decodeValue';
 import { changedValue } from '#core/writes/valueCodec';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { startKmsPlugin, type TestKmsPlugin } from '#test/support/kmsPlugin';
 import { storedKeys } from '#test/support/kubernetesA';

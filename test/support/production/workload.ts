@@ -4,13 +4,13 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText } from '#core/base/bytes';
 import type { EtcdStore } from '#core/etcd/etcdStore';
+import { type FieldPath, fieldAt, type JsonValue, objectAt, textAt, withValueAt } from '#core/formats/json';
 import { keyText } from '#core/keyspace/keyText';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
-import { type FieldPath, fieldAt, type JsonValue, objectAt, textAt, withValueAt } from '#core/kubernetes/json';
+import { encodeEdit, encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson } from '#core/kubernetes/renderValue';
 import { kubernetesTime } from '#core/kubernetes/withManager';
+import { decodeValue } from '#core/values/decodeValue';
 import { type StoredKey, storedKeys } from '../kubernetesA';
 
 export interface Workload {

@@ -8,7 +8,7 @@ import { backupScheduleCapability } from '#capabilities/backups/schedule/backupS
 import { backupScript, schedules } from '#capabilities/backups/schedule/backupScript';
 import { type ClusterEtcd, cronJobFiles } from '#capabilities/backups/schedule/cronJob';
 import { bytesFromText } from '#core/base/bytes';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { textOfReport } from '#report/writers/reportText';
 import { skip } from '#test/support/skip';

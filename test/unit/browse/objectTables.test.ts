@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { detailsOfPlainKey } from '#capabilities/keys/shared/objectDetails';
-import { type JsonValue, textAt } from '#core/kubernetes/json';
+import { type JsonValue, textAt } from '#core/formats/json';
 import {
   type Cell,
   cellSortValue,

@@ -4,7 +4,7 @@ import { bytesFromText } from '#core/base/bytes';
 import { searchValues } from '#core/inspection/searchValues';
 import { keyText } from '#core/keyspace/keyText';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
-import { parseFieldQuery } from '#core/kubernetes/valueQuery';
+import { parseFieldQuery } from '#core/values/valueQuery';
 import { MemoryReader } from '#test/support/memoryReader';
 import type { RowCells } from '#vscode/browse/table/rowCells';
 import { parseRowFilter } from '#vscode/browse/table/rowFilter';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { parseAtRest } from '#core/encryption/parseAtRest';
-import { decodeValue } from '#core/kubernetes/decodeValue';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 import { envelopeFacts, labelledEnvelope, labelledPlaintext } from '#vscode/encryption/audit/byteLabels';
 import { type LabelledBytes, rawBytesText } from '#vscode/encryption/audit/rawBytesText';

@@ -7,12 +7,12 @@ import { estimatesText } from '#capabilities/recovery/shared/logProblems';
 import { utcSpanText } from '#capabilities/timeSpanTexts';
 import { bytesFromText } from '#core/base/bytes';
 import { delimitersFrom } from '#core/keyspace/delimiters';
-import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import { openWriteAheadLog } from '#core/wal/openWriteAheadLog';
+import type { WriteAheadLog } from '#core/wal/writeAheadLog';
 import { markdownOfReport } from '#report/writers/reportMarkdown';
 import { temporaryFolder } from '#test/support/temporaryFolder';
-import { LogWriter, message, put } from '../core/snapshot/logWriter';
+import { LogWriter, message, put } from '../core/wal/logWriter';
 
 const start = Date.parse('2026-12-20T02:00:00Z');
 const minute = 60_000;

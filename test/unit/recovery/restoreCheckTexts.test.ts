@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { detailLines, verdictText } from '#capabilities/recovery/restore/restoreCheckTexts';
 import { bytesFromText } from '#core/base/bytes';
-import type { RestorationCheck, RestoredFinding } from '#core/writes/checkRestored';
+import type { RestorationCheck, RestoredFinding } from '#core/restoration/checkRestored';
 
 const owner = { apiVersion: 'db.example.com/v1', kind: 'Cluster', name: 'db', uid: '', isController: true };
 const finding = (name: string, problem: RestoredFinding['problem'], more: Partial<RestoredFinding> = {}) => ({

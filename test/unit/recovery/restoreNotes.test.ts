@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type Restoration, restoreNotes } from '#capabilities/recovery/restore/restoreNotes';
 import { bytesFromText } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
+import { decodeValue } from '#core/values/decodeValue';
 
 const key = bytesFromText('/registry/services/specs/shop/web');
 

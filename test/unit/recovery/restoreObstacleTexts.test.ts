@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { restoreObstacleTexts } from '#capabilities/recovery/restore/restoreObstacleTexts';
 import { bytesFromText } from '#core/base/bytes';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
-import type { Obstacles } from '#core/writes/restoreObstacles';
+import type { Obstacles } from '#core/restoration/restoreObstacles';
 
 const [web, api, claim, other, job] = [
   'services/specs/shop/web',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { searchValues } from '#core/inspection/searchValues';
-import type { ValueQuery } from '#core/kubernetes/valueQuery';
+import type { ValueQuery } from '#core/values/valueQuery';
 import { MemoryReader } from '#test/support/memoryReader';
 import { ValueSearch } from '#vscode/search/values/valueSearch';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type FieldPath, type JsonValue, withValueAt } from '#core/kubernetes/json';
+import { type FieldPath, type JsonValue, withValueAt } from '#core/formats/json';
 import { chooseNode } from '#sources/tunnels/certificatePodPlan';
 import { staticEtcdPod } from '#test/support/reach/kubeApi';
 

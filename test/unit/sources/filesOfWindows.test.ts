@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { readHashedConfiguration, readKeyFile } from '#capabilities/encryption/shared/readConfiguration';
 import { readImportedFile } from '#capabilities/keys/index';
 import { certificateBlocks, checkTlsMaterial } from '#core/etcd/internal/tlsMaterial';
-import { readSchemaFile } from '#core/kubernetes/internal/messages/readSchemaFile';
+import { readSchemaFile } from '#core/formats/readSchemaFile';
 import { openSnapshot } from '#core/snapshot/openSnapshot';
 import { errorSentence } from '#report/errors/errorSentences';
 import { unpackLog } from '#sources/files/unpackLog';

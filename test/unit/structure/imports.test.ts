@@ -5,8 +5,10 @@ import { groupBy } from '#core/base/collections';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 
 const base = ['src/core/base'];
-const sources = [...base, 'src/core/keyspace', 'src/core/kubernetes'];
-const judges = [...sources, 'src/core/etcd', 'src/core/snapshot'];
+const formats = [...base, 'src/core/protobuf', 'src/core/formats'];
+const objects = [...formats, 'src/core/secrets', 'src/core/kubernetes'];
+const sources = [...objects, 'src/core/values', 'src/core/keyspace'];
+const judges = [...sources, 'src/core/etcd', 'src/core/snapshot', 'src/core/wal'];
 const belowVsCode = ['src/core', 'src/report', 'src/capabilities', 'src/sources', 'src/protocol', 'src/manifest'];
 /** A page has neither Node nor the translations of `@vscode/l10n`. */
 const forPages = [
@@ -24,11 +26,20 @@ const forPages = [
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core/base': [],
   'src/core/keyspace': base,
-  'src/core/kubernetes': base,
+  'src/core/protobuf': base,
+  'src/core/formats': formats,
+  'src/core/secrets': formats,
+  'src/core/kubernetes': objects,
+  'src/core/values': objects,
   'src/core/nodes': base,
   'src/core/etcd': sources,
   'src/core/snapshot': sources,
+  'src/core/why': sources,
+  'src/core/wal': [...sources, 'src/core/snapshot'],
+  'src/core/rebuild': [...sources, 'src/core/snapshot', 'src/core/wal'],
   'src/core/writes': judges,
+  'src/core/restoration': [...judges, 'src/core/writes'],
+  'src/core/connections': [...base, 'src/core/encryption'],
   'src/core/encryption': judges,
   'src/core/health': judges,
   'src/core/inspection': [...judges, 'src/core/encryption', 'src/core/health'],
@@ -50,6 +61,12 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   src: ['src', 'package.json'],
   'media/ui': forPages,
   'media/*': [...forPages, 'media/ui'],
+};
+
+/** These read and write the pages and indexes of a database file, which no other module should see. */
+const mayEnterInternal: Readonly<Record<string, readonly string[]>> = {
+  'src/core/snapshot': ['src/core/wal', 'src/core/rebuild'],
+  'src/core/wal': ['src/core/rebuild'],
 };
 
 /** Packages that have one place in the code, so that one folder changes when they do. */
@@ -87,13 +104,13 @@ const loadedOnFirstUse = {
   'other large packages': [
     'src/capabilities/encryption/shared',
     'src/cli/serveMcp',
-    'src/core/kubernetes/messagePack',
-    'src/core/kubernetes/messageDocument',
-    'src/core/kubernetes/internal/messages/protoDescriptors',
-    'src/core/kubernetes/findBrokenText',
-    'src/core/kubernetes/mergeText',
+    'src/core/formats/messagePack',
+    'src/core/values/messageDocument',
+    'src/core/formats/internal/messages/protoDescriptors',
+    'src/core/formats/findBrokenText',
+    'src/core/values/mergeText',
     'src/core/inspection/parseDump',
-    'src/core/kubernetes/internal/validation',
+    'src/core/kubernetes/validation',
     'src/core/kubernetes/internal/validation/cel',
   ],
   'kinds of source': [
@@ -253,7 +270,10 @@ describe('the imports', () => {
   it('enter the folder `internal` only from the module that has it, and from the public API of all modules', () => {
     const wrong = imports.filter(({ from, to = '' }) => {
       const owner = /^(.*)\/internal(\/|$)/.exec(to)?.[1];
-      return owner !== undefined && !isIn(from, owner) && from !== `${dirname(owner)}/index.ts`;
+      if (owner === undefined || from === `${dirname(owner)}/index.ts`) {
+        return false;
+      }
+      return ![owner, ...(mayEnterInternal[owner] ?? [])].some(folder => isIn(from, folder));
     });
     assert.deepEqual(wrong.map(described), []);
   });

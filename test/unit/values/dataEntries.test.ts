@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { encodeDocument } from '#capabilities/values/shared/encodeDocument';
 import { bytesFromText } from '#core/base/bytes';
+import type { JsonObject } from '#core/formats/json';
 import { dataEntriesOf, type ShownDataEntry } from '#core/kubernetes/dataEntries';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
-import type { JsonObject } from '#core/kubernetes/json';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeValue } from '#core/values/decodeValue';
 import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
 import { renderDataEntry, shownEntry } from '#vscode/values/opening/renderDataEntry';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { editProblemSentence } from '#capabilities/values/editProblemSentence';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { type EditProblem, isEditError } from '#core/kubernetes/editError';
-import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
+import { type EditProblem, isEditError } from '#core/formats/editError';
+import { encodeEdit } from '#core/kubernetes/encodeEdit';
 import { renderYaml } from '#core/kubernetes/renderValue';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 
 /** The sentences for an edit of a real Deployment. */

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { mergeDocument } from '#capabilities/values/shared/mergeDocument';
 import { bytesFromText } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { textAt } from '#core/kubernetes/json';
+import { textAt } from '#core/formats/json';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeValue } from '#core/values/decodeValue';
 import { createCheckoutFile } from '#test/support/demo/applicationKeys';
 
 describe('a file in a ConfigMap that two clients edit', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { formatChanges } from '#core/kubernetes/formatChanges';
-import { renderHex } from '#core/kubernetes/renderHex';
+import { renderHex } from '#core/formats/renderHex';
+import { decodeValue } from '#core/values/decodeValue';
+import { formatChanges } from '#core/values/formatChanges';
 
 describe('the format of a value outside Kubernetes', () => {
   const decoded = (text: string) => decodeValue(emptyBytes, bytesFromText(text));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 import { identityMismatches } from '#vscode/values/problems/identityMismatches';
 

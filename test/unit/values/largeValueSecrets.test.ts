@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
-import { describeChange } from '#core/kubernetes/describeChange';
+import { describeChange } from '#core/values/describeChange';
 import { plantedValues, plantedWord } from '#test/support/plantedSecrets';
 
 describe('the change of JSON that is too large to be masked', () => {

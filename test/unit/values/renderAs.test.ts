@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 import type { DocumentFormat } from '#vscode/shared/targets/keyUri';
 import { formatsOf, renderAs } from '#vscode/values/opening/renderAs';

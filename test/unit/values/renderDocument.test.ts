@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { maxShown, type ObjectForm } from '#capabilities/values/shared/documentFormat';
 import { bytesFromText, concatBytes } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
+import { encodeEdit } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 import { renderValue, withoutManyBrackets } from '#vscode/values/opening/renderDocument';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeValue } from '#core/values/decodeValue';
 import { secretEntries } from '#vscode/values/secrets/secretEntries';
 
 const key = bytesFromText('/registry/secrets/a/b');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { bytesFromText } from '#core/base/bytes';
-import { describeChange } from '#core/kubernetes/describeChange';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { describeChange } from '#core/values/describeChange';
 import { type SealedValues, sealedValues } from '#test/support/sealedValues';
 import { EntryRows, type RowTools } from '#vscode/watch/entryRows';
 import { eventDetails } from '#vscode/watch/eventDetails';

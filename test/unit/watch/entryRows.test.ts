@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
-import { describeChange } from '#core/kubernetes/describeChange';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { describeChange } from '#core/values/describeChange';
 import { storedEvents } from '#test/support/kubernetesA';
 import { EntryRows, type RowTools } from '#vscode/watch/entryRows';
 import { eventDetails } from '#vscode/watch/eventDetails';

@@ -1,7 +1,7 @@
 /** What a check of backups reads, and what it finds. */
 
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { BackupFile } from '#core/snapshot/backupRows';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { ClusterSource } from '../../source';
 
 export interface BackupCheck {

@@ -3,9 +3,9 @@
 import { bytesFromText } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { prefixRange } from '#core/base/keyRange';
+import { type JsonValue, objectAt, objectsAt, textAt, timeAt } from '#core/formats/json';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { type JsonValue, objectAt, objectsAt, textAt, timeAt } from '#core/kubernetes/json';
+import { decodeValue } from '#core/values/decodeValue';
 
 export interface BackupRecord {
   readonly name: string;

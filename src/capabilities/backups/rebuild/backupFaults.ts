@@ -1,8 +1,8 @@
 /** What a rebuild takes from the judgment of its backups. */
 
 import { throwUnless } from '#core/base/errors';
-import type { RebuildAccount } from '#core/snapshot/rebuildAccount';
-import type { RebuildSource } from '#core/snapshot/rebuildSnapshot';
+import type { RebuildAccount } from '#core/rebuild/rebuildAccount';
+import type { RebuildSource } from '#core/rebuild/rebuildSnapshot';
 import { describeLeftOut } from '../../leftOutParts';
 import { judgeBackup } from '../check/judgeBackup';
 

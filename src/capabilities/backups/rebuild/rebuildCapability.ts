@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '#core/base/shape';
-import { isRebuildCertain } from '#core/snapshot/rebuildAccount';
-import { rebuildSnapshot } from '#core/snapshot/rebuildSnapshot';
+import { isRebuildCertain } from '#core/rebuild/rebuildAccount';
+import { rebuildSnapshot } from '#core/rebuild/rebuildSnapshot';
 import { keyFromInput, prefixFromInput } from '#report/keyInput';
 import { wildcardInTextNote } from '#report/wildcardTexts';
 import { argument, type Capability, field, inputOf, jsonFormat } from '../../capability';

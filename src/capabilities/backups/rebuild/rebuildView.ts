@@ -6,7 +6,7 @@ import { groupBy, presentItems } from '#core/base/collections';
 import { shellWord } from '#core/base/shellQuoting';
 import { isShortLived } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '#core/kubernetes/registryPath';
-import type { DatabaseAccount, KeyList, LostEnd, RebuildAccount } from '#core/snapshot/rebuildAccount';
+import type { DatabaseAccount, KeyList, LostEnd, RebuildAccount } from '#core/rebuild/rebuildAccount';
 import type { RevisionRange } from '#core/snapshot/revisionRanges';
 import type { WalFileState } from '#core/snapshot/snapshotDescription';
 import type { PlainButton } from '#report/buttons';

@@ -10,7 +10,7 @@ import type { KeyValue } from '#core/base/keyValue';
 import { groupResourceText, isNeverEncrypted } from '#core/encryption/encryptionConfiguration';
 import { type KeyspaceReader, keysPerTransaction } from '#core/keyspace/keyspaceReader';
 import { walkValues } from '#core/keyspace/walkValues';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
 import { frontEnd } from '#report/frontEnd';
 import { firstNames, shortened } from '#report/messageText';
 import { LabelTally, type LabelUse } from './labelTally';

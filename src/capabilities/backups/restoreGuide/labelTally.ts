@@ -1,7 +1,7 @@
 import { EtcdscopeError } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
-import { readAtRestNames } from '#core/kubernetes/atRestLabel';
 import type { AtRestNames } from '#core/kubernetes/decodedValue';
+import { readAtRestNames } from '#core/values/atRestLabel';
 
 /** The values that are stored with one provider and key, or in plaintext. */
 export interface LabelUse {

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
 import type { ShapeType } from '#core/base/shape';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { auditEncryption } from '#core/encryption/auditEncryption';
 import type { AuditReport } from '#core/encryption/auditReport';
 import type { EtcdReader } from '#core/etcd/etcdReader';
@@ -12,7 +13,6 @@ import { hasSharedEndpoint, needsSshToItsNode } from '#core/health/quorum';
 import { type SaveProgress, saveSnapshot } from '#core/operations/saveSnapshot';
 import { type SnapshotSource, snapshotSources, sourceName } from '#core/operations/snapshotSources';
 import { openSnapshot } from '#core/snapshot/openSnapshot';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { bytesText, nameText } from '#report/messageText';
 import { goodIfSeen } from '#report/verdict';
 import { argument, type Capability, field, inputOf, jsonFormat, required } from '../../capability';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '#core/base/shellQuoting';
 import { visibleText } from '#core/base/visibleText';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { findServerFolder } from '#core/nodes/nodePaths';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { nameText } from '#report/messageText';
 
 /** When backups are saved, and how many are kept. */

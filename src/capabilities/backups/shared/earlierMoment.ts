@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { shellWord } from '#core/base/shellQuoting';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { ReportSection } from '#report/reportView';
 import type { SourceFacts } from '../../sourceFacts';
 

@@ -3,6 +3,7 @@
 import { bytesFromText } from '#core/base/bytes';
 import { throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
+import type { JsonValue } from '#core/formats/json';
 import {
   type CellMaker,
   type CellSettings,
@@ -15,11 +16,10 @@ import { orderTask } from '#core/inspection/valueTask';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { readKey } from '#core/keyspace/readKey';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { findBuiltInTable } from '#core/kubernetes/builtInTables';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import type { JsonValue } from '#core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '#core/kubernetes/registryPath';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
+import { decodeValue } from '#core/values/decodeValue';
 import type { RunContext } from '../../capability';
 import { readPlaintext, readShownContent } from '../../keyContent';
 import { definitions } from '../../search/resourceDirectories';

@@ -2,12 +2,12 @@
 
 import { getOrCreate } from '#core/base/collections';
 import { visibleText } from '#core/base/visibleText';
+import { isIdentifier } from '#core/formats/isIdentifier';
+import { childOf, type JsonValue, objectAt, pathText } from '#core/formats/json';
 import { isTimestampName } from '#core/kubernetes/fieldChanges';
-import { isIdentifier } from '#core/kubernetes/isIdentifier';
-import { childOf, type JsonValue, objectAt, pathText } from '#core/kubernetes/json';
-import { hasHiddenMark } from '#core/kubernetes/secretText';
-import { fieldLine } from '#core/kubernetes/valueLine';
-import { type FieldRole, findFieldRole } from '#core/kubernetes/valueNames';
+import { hasHiddenMark } from '#core/secrets/secretText';
+import { fieldLine } from '#core/values/valueLine';
+import { type FieldRole, findFieldRole } from '#core/values/valueNames';
 import type { ValueRow } from './valueRows';
 
 /** The names from the top of a value to a field, such as `upstream`, `type`. */

@@ -2,11 +2,11 @@
 
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '#core/base/keyValue';
-import type { JsonValue } from '#core/kubernetes/json';
-import { type MaskedFields, maskValue } from '#core/kubernetes/maskValue';
+import type { JsonValue } from '#core/formats/json';
 import { type EtcdPrefixes, registryOfKey } from '#core/kubernetes/registryPath';
-import { hiddenMark } from '#core/kubernetes/secretText';
-import { listLeaves, valueLine } from '#core/kubernetes/valueLine';
+import { hiddenMark } from '#core/secrets/secretText';
+import { type MaskedFields, maskValue } from '#core/values/maskValue';
+import { listLeaves, valueLine } from '#core/values/valueLine';
 import { bytesText } from '#report/messageText';
 
 /** Why a filter cannot search all of a value. `secretFields` is the only reason for which it searches the rest. */

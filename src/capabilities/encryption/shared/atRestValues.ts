@@ -1,9 +1,9 @@
 import type { Disposable } from '#core/base/disposable';
 import type { Event } from '#core/base/emitter';
+import type { ConnectionKey } from '#core/connections/connectionConfiguration';
 import type { ProviderCheck } from '#core/encryption/keyCandidates';
 import type { KmsDecrypt, KmsKeyId } from '#core/encryption/kmsDecrypt';
 import type { AtRestNames } from '#core/kubernetes/decodedValue';
-import type { ConnectionKey } from '#report/connectionConfiguration';
 
 /** How a value was encrypted, according to the names in front of it. */
 export type Encryption = AtRestNames;

@@ -1,8 +1,8 @@
 import { EtcdscopeError } from '#core/base/errors';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
-import { decompressObject, isCompressedObject } from '#core/kubernetes/compressedStorage';
+import type { ConnectionKey } from '#core/connections/connectionConfiguration';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
+import { decompressObject, isCompressedObject } from '#core/values/compressedStorage';
 import type { ValueCodec } from '#core/writes/valueCodec';
-import type { ConnectionKey } from '#report/connectionConfiguration';
 import type { AtRest, OpenedValue } from './atRestValues';
 
 /**

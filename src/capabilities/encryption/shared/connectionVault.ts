@@ -2,12 +2,12 @@ import { getOrCreate } from '#core/base/collections';
 import type { Disposable } from '#core/base/disposable';
 import { EtcdscopeError } from '#core/base/errors';
 import { fullPath } from '#core/base/regularFile';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { KmsEncrypt } from '#core/encryption/encryptAtRest';
 import type { EncryptionConfiguration, KmsProvider } from '#core/encryption/encryptionConfiguration';
 import type { KmsDecrypt, KmsKeyId } from '#core/encryption/kmsDecrypt';
 import type { KmsPlugin } from '#core/etcd/kmsPlugin';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { OpenOptions } from './atRestValues';
 import { configurationVersion, openKeyFile, readKeyFile } from './readConfiguration';
 

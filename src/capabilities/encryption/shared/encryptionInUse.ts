@@ -4,9 +4,9 @@ import { throwUnless } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { walkValues } from '#core/keyspace/walkValues';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { findResourceDirectory } from '#core/kubernetes/registryObjects';
 import { registryOfKey } from '#core/kubernetes/registryPath';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
 import type { Encryption } from './atRestValues';
 
 /** Maximum number of objects of the same resource that are searched for the new key. */

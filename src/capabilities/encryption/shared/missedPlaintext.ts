@@ -3,7 +3,7 @@
 import { bytesFromText } from '#core/base/bytes';
 import { isOutage, throwIfUnexpected } from '#core/base/errors';
 import type { HistoryWrite, WriteHistory } from '#core/keyspace/writeHistory';
-import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
+import { isReadableAtRest } from '#core/values/atRestLabel';
 
 /** Nobody has asked for this search, and a member holds the lock of its writes while it loads the revisions. */
 const maxRevisions = 10_000n;

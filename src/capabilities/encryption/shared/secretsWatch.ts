@@ -8,7 +8,7 @@ import { type KeyValue, laterRevision } from '#core/base/keyValue';
 import { parseAtRest } from '#core/encryption/parseAtRest';
 import { type LiveRow, LiveRows, type LiveRowsOptions } from '#core/etcd/liveRows';
 import { hasWriteHistory } from '#core/keyspace/writeHistory';
-import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
+import { isReadableAtRest } from '#core/values/atRestLabel';
 import { atRestText, plaintext } from '../audit/atRestState';
 import { mayHaveMissedPlaintext } from './missedPlaintext';
 import type { SecretsReading } from './secretsReading';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { Shape, ShapeType } from '#core/base/shape';
+import { sshHosts } from '#core/connections/connectionConfiguration';
 import { collectFacts, collectKineFacts } from '#core/health/collectFacts';
 import { evaluateHealth } from '#core/health/evaluateHealth';
 import type { HealthReport } from '#core/health/healthReport';
 import type { ThresholdChanges } from '#core/health/thresholds';
-import { sshHosts } from '#report/connectionConfiguration';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { findBackupFacts } from './backupFacts';
 import { type HealthOutcome, healthExport } from './healthOutcome';

@@ -5,11 +5,11 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
+import { sshHosts } from '#core/connections/connectionConfiguration';
 import type { HealthArea } from '#core/health/checkResult';
 import { alwaysThreatensService, areaOfCheck } from '#core/health/checkTraits';
 import { countStatuses } from '#core/health/evaluateHealth';
 import { isProblemStatus } from '#core/health/gradeStatus';
-import { sshHosts } from '#report/connectionConfiguration';
 import { firstNames } from '#report/messageText';
 import { sentencesOf, withoutPeriod } from '#report/sentences';
 import { goodIfSeen, joinVerdicts, type Verdict } from '#report/verdict';

@@ -1,9 +1,9 @@
 import type { EtcdscopeError } from '#core/base/errors';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { CheckStatus } from '#core/health/checkResult';
 import { judgeClusterCondition } from '#core/health/clusterCondition';
 import type { HealthFacts } from '#core/health/healthFacts';
 import type { HealthReport } from '#core/health/healthReport';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import type { NodeFindings } from '../../capability';
 
 interface Checked {

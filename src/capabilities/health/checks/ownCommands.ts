@@ -1,7 +1,7 @@
 /** The nodes of Kubernetes usually have no etcdctl, so the advice for them has commands of etcdscope. */
 
 import { shellWord } from '#core/base/shellQuoting';
-import { sshHosts } from '#report/connectionConfiguration';
+import { sshHosts } from '#core/connections/connectionConfiguration';
 import { type HealthOutcome, storesKubernetes } from './healthOutcome';
 
 /** Returns true if a connection leads through ssh to the nodes, and takes its certificates from there. */

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { usesPowerShell } from '#core/base/localShell';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { Problem } from '#core/health/fact';
 import type { ClusterLoad, MeasuredLoad, WriteLoad } from '#core/health/measureLoad';
 import { buildTable } from '#report/buildTable';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { problemText } from '#report/errors/problemText';
 import { shownKey } from '#report/keyInput';
 import { type KubernetesPresence, withKubernetesAdvice } from '#report/kubernetesAdvice';

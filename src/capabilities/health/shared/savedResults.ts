@@ -1,5 +1,5 @@
 import { count, flag, list, oneOf, optional, record, type ShapeType, text } from '#core/base/shape';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { AuditFigure } from '../../encryption/audit/auditView';
 
 const subjects = ['backup', 'backupCheck', 'encryption', 'etcdUpgrade', 'kubernetesUpgrade', 'leftovers'] as const;

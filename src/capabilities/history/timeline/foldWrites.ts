@@ -5,9 +5,9 @@
  */
 import { latin1FromBytes } from '#core/base/bytes';
 import { getOrCreate, runsOf } from '#core/base/collections';
-import { systemWriter } from '#core/inspection/alarmingChanges';
 import { internalRecords } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
+import { systemWriter } from '#core/why/alarmingChanges';
 import type { HistoryScope } from '../shared/historyScope';
 import { changedFields, classifyWrite, isStatusRow, type RevisionRow, recordedTime } from './revisionRow';
 

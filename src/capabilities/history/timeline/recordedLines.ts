@@ -3,8 +3,8 @@
  * creation times and earlier ReplicaSets. Kubernetes compacts every five minutes, so this is most of the last hour.
  */
 import * as l10n from '@vscode/l10n';
-import type { TimelineCause } from '#core/inspection/changeTimeline';
 import type { HistoryWrite } from '#core/keyspace/writeHistory';
+import type { TimelineCause } from '#core/why/changeTimeline';
 import { changeWords, userWords } from '#report/changeWords';
 import { firstNames, nameText } from '#report/messageText';
 import type { RunContext } from '../../capability';

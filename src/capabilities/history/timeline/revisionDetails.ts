@@ -2,14 +2,14 @@
 import { throwIfAborted } from '#core/base/errors';
 import { yieldIfDue } from '#core/base/eventLoop';
 import type { CallOptions } from '#core/base/keyValue';
+import { isExpiredJob } from '#core/inspection/expiredJob';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { readKeyAtRevision } from '#core/keyspace/readKey';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { describeChange, describeDecryptedChange } from '#core/kubernetes/describeChange';
-import { isExpiredJob } from '#core/kubernetes/expiredJob';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { writeOrigin } from '#core/kubernetes/writeOrigin';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
+import { decodeValue } from '#core/values/decodeValue';
+import { describeChange, describeDecryptedChange } from '#core/values/describeChange';
 import { readObjectLinks } from '#core/writes/objectLinks';
 import { eventWords } from '#report/eventWords';
 import type { RunContext } from '../../capability';

@@ -1,17 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { formatLeaseId, type KeyValue } from '#core/base/keyValue';
+import type { ConnectionKey } from '#core/connections/connectionConfiguration';
 import type { KeyEnd } from '#core/keyspace/deletedKeys';
 import type { KeyRevision } from '#core/keyspace/liveHistory';
 import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
 import type { HistoryWrite } from '#core/keyspace/writeHistory';
 import type { AuditUser } from '#core/kubernetes/auditLog';
-import type { ValueChange } from '#core/kubernetes/describeChange';
 import type { FieldChange } from '#core/kubernetes/fieldChange';
 import { isCompanion } from '#core/kubernetes/fieldChanges';
 import type { WriteOrigin } from '#core/kubernetes/writeOrigin';
+import type { ValueChange } from '#core/values/describeChange';
 import { changeWords, unreadText, userWords, withoutCompanions, writerWords } from '#report/changeWords';
-import type { ConnectionKey } from '#report/connectionConfiguration';
 import { keyEndText } from '#report/keyEndText';
 import { nameText } from '#report/messageText';
 

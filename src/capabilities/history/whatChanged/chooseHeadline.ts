@@ -1,6 +1,6 @@
-import { isAlarmingChange, isStoppedController } from '#core/inspection/alarmingChanges';
-import type { ChangeTimeline, TimelineLine, TimelineProblem } from '#core/inspection/changeTimeline';
-import type { Waiting } from '#core/inspection/findWaiting';
+import { isAlarmingChange, isStoppedController } from '#core/why/alarmingChanges';
+import type { ChangeTimeline, TimelineLine, TimelineProblem } from '#core/why/changeTimeline';
+import type { Waiting } from '#core/why/findWaiting';
 import type { Level } from '#report/verdict';
 import { subjectText } from '#report/whatChangedTexts';
 

@@ -3,8 +3,8 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
-import type { TimelineLine, TimelineWrite } from '#core/inspection/changeTimeline';
 import { keyText } from '#core/keyspace/keyText';
+import type { TimelineLine, TimelineWrite } from '#core/why/changeTimeline';
 import { buildTable } from '#report/buildTable';
 import { about } from '#report/buttons';
 import { numberText } from '#report/messageText';

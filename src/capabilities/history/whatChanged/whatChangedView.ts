@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '#core/base/collections';
-import { isStoppedController } from '#core/inspection/alarmingChanges';
-import type { ChangeTimeline, TimelineLine, TimelineProblem, TimelineWrite } from '#core/inspection/changeTimeline';
-import { canPredateChange } from '#core/inspection/changeTimeline';
-import type { Waiting } from '#core/inspection/findWaiting';
 import { keyText } from '#core/keyspace/keyText';
+import { isStoppedController } from '#core/why/alarmingChanges';
+import type { ChangeTimeline, TimelineLine, TimelineProblem, TimelineWrite } from '#core/why/changeTimeline';
+import { canPredateChange } from '#core/why/changeTimeline';
+import type { Waiting } from '#core/why/findWaiting';
 import type { ButtonAbout, PlainButton, RefineButton } from '#report/buttons';
 import { unrecordedReason } from '#report/changeWords';
 import { atRevision, firstNames, nameText, numberText, numberTexts } from '#report/messageText';

@@ -2,13 +2,13 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
+import { type ConnectionConfiguration, placeOf } from '#core/connections/connectionConfiguration';
 import { keyText } from '#core/keyspace/keyText';
-import type { DescribedChange } from '#core/kubernetes/describeChange';
 import type { FieldChange } from '#core/kubernetes/fieldChange';
 import { isCompanion } from '#core/kubernetes/fieldChanges';
 import { describeRegistryKey, type EtcdPrefixes, type ObjectClass, registryOfKey } from '#core/kubernetes/registryPath';
+import type { DescribedChange } from '#core/values/describeChange';
 import { changeWords, fieldText } from '#report/changeWords';
-import { type ConnectionConfiguration, placeOf } from '#report/connectionConfiguration';
 import { giveKeysText } from '#report/encryptionAdvice';
 import { namesOf, quoted } from '#report/keyInput';
 import { bytesText, nameText, numberText, shortened } from '#report/messageText';

@@ -1,21 +1,21 @@
 import { latin1FromBytes } from '#core/base/bytes';
 import type { KeyValue } from '#core/base/keyValue';
-import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
+import type { ConnectionKey } from '#core/connections/connectionConfiguration';
+import { isIdentifier } from '#core/formats/isIdentifier';
+import { type JsonValue, objectsAt, textAt } from '#core/formats/json';
 import { findBuiltInTable, summarizeRow } from '#core/kubernetes/builtInTables';
-import { decompressObject } from '#core/kubernetes/compressedStorage';
-import { corruptedObjectAt, isNonKubernetesValue, isUndecodable, looksCutOff } from '#core/kubernetes/corruptedValue';
-import { decodeForTable, decodeValue, decodeValueMetadata } from '#core/kubernetes/decodeValue';
 import { FieldSelection } from '#core/kubernetes/fieldSelection';
-import { isIdentifier } from '#core/kubernetes/isIdentifier';
-import { type JsonValue, objectsAt, textAt } from '#core/kubernetes/json';
-import { maskValue } from '#core/kubernetes/maskValue';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
-import { hideCredentials } from '#core/kubernetes/secretText';
 import { wholeObject } from '#core/kubernetes/shownValue';
 import type { ObjectSummary } from '#core/kubernetes/tableLayout';
-import { textLine, valueLine } from '#core/kubernetes/valueLine';
-import { findValueLabels } from '#core/kubernetes/valueNames';
-import type { ConnectionKey } from '#report/connectionConfiguration';
+import { hideCredentials } from '#core/secrets/secretText';
+import { isReadableAtRest } from '#core/values/atRestLabel';
+import { decompressObject } from '#core/values/compressedStorage';
+import { corruptedObjectAt, isNonKubernetesValue, isUndecodable, looksCutOff } from '#core/values/corruptedValue';
+import { decodeForTable, decodeValue, decodeValueMetadata } from '#core/values/decodeValue';
+import { maskValue } from '#core/values/maskValue';
+import { textLine, valueLine } from '#core/values/valueLine';
+import { findValueLabels } from '#core/values/valueNames';
 import type { AtRestValues, OpenOptions } from '../../encryption/shared/atRestValues';
 
 /** What a short line shows about a key. */

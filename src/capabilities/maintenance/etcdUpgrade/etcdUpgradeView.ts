@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { HealthCheck } from '#core/health/healthReport';
 import { assumeSetup } from '#core/nodes/distributions';
 import type { EtcdUpgradeReport } from '#core/operations/checkEtcdUpgrade';
 import type { PlainButton } from '#report/buttons';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { etcdctlCommand } from '#report/etcdctlCommand';
 import { counted } from '#report/foundObjects';
 import { frontEnd } from '#report/frontEnd';

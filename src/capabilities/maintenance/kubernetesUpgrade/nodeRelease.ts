@@ -1,10 +1,10 @@
 import { bytesFromText } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import { minorReleaseOf, parseVersion } from '#core/base/version';
+import { textAt } from '#core/formats/json';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { readRangesInBatches } from '#core/keyspace/limitedReader';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { textAt } from '#core/kubernetes/json';
+import { decodeValue } from '#core/values/decodeValue';
 
 /**
  * Returns the Kubernetes release of a cluster, such as `1.36`, as its first node reports it. The API server may already

@@ -12,7 +12,7 @@ import {
 } from '#core/kubernetes/kubectlCommands';
 import { describeStoredKey } from '#core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '#core/kubernetes/registryPath';
-import { hideCredentials } from '#core/kubernetes/secretText';
+import { hideCredentials } from '#core/secrets/secretText';
 import { atLimitAdvice, counted, keyItems } from '#report/foundObjects';
 import { namesOf } from '#report/keyInput';
 import { nameText, numberText, quotedText } from '#report/messageText';

@@ -16,9 +16,9 @@ import {
 } from '#core/keyspace/prefixMapping';
 import { commonReadableParts } from '#core/keyspace/readableKeyspace';
 import type { Span } from '#core/keyspace/spans';
-import { haveSameContent } from '#core/kubernetes/compressedStorage';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { sameExceptUids } from '#core/writes/sameExceptUids';
+import { sameExceptUids } from '#core/restoration/sameExceptUids';
+import { haveSameContent } from '#core/values/compressedStorage';
 import type { ValueCodec } from '#core/writes/valueCodec';
 import type { RunContext } from '../../capability';
 import { prefixesOfSources } from '../../knownRegistries';

@@ -1,6 +1,6 @@
 import { isLoopbackUrl } from '#core/base/localAddresses';
 import { nameRoute } from '#core/base/routeName';
-import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
 import type { Source } from '../../source';
 import { type SourceFacts, sourceFacts } from '../../sourceFacts';
 import type { ListedComparison } from './compareSources';

@@ -1,8 +1,8 @@
 import { type BatchLimits, batchesOf } from '#core/base/collections';
 import { yieldIfDue } from '#core/base/eventLoop';
 import { keysPerTransaction } from '#core/keyspace/keyspaceReader';
-import type { DescribedChange } from '#core/kubernetes/describeChange';
-import { readFormerStates } from '#core/writes/usableStates';
+import { readFormerStates } from '#core/restoration/usableStates';
+import type { DescribedChange } from '#core/values/describeChange';
 import type { RunContext } from '../../capability';
 import { describeWrite } from '../../describeWrite';
 import type { Source } from '../../source';

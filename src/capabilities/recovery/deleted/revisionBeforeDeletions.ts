@@ -4,8 +4,8 @@ import type { DeletedKey } from '#core/keyspace/deletedKeys';
 import { keyText } from '#core/keyspace/keyText';
 import { readKeyAtRevision } from '#core/keyspace/readKey';
 import { placeOfStoredKey } from '#core/kubernetes/registryObjects';
+import { beforeDeletion } from '#core/restoration/usableStates';
 import { whatItDependsOn } from '#core/writes/objectLinks';
-import { beforeDeletion } from '#core/writes/usableStates';
 import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';
 

@@ -1,7 +1,7 @@
 import type { CallOptions } from '#core/base/keyValue';
+import { timeAt } from '#core/formats/json';
 import { readKeyAtRevision } from '#core/keyspace/readKey';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { timeAt } from '#core/kubernetes/json';
+import { decodeValue } from '#core/values/decodeValue';
 import type { FileSource } from '../../source';
 
 /**

@@ -6,7 +6,7 @@ import type { CallOptions } from '#core/base/keyValue';
 import type { KeyRevision } from '#core/keyspace/liveHistory';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import type { WriteAheadLog } from '#core/wal/writeAheadLog';
 import { knownRegistries } from '../../knownRegistries';
 import { renewTime } from '../../leaseTimes';
 

@@ -6,7 +6,7 @@ import { findLockName } from '#core/keyspace/locks';
 import { isShortLived } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '#core/kubernetes/registryPath';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import type { WriteAheadLog } from '#core/wal/writeAheadLog';
 import type { FileSource } from '../../source';
 import { type KnownTime, readKnownTimes } from './knownTimes';
 

@@ -6,12 +6,17 @@ import type { EtcdReader } from '#core/etcd/etcdReader';
 import { keyText } from '#core/keyspace/keyText';
 import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { mustStayAsWritten } from '#core/restoration/checkRestored';
+import {
+  carryOutRestoration,
+  type FormerKey,
+  planRestoration,
+  type RestorationPlan,
+} from '#core/restoration/restoration';
+import { findRestoreObstacles, type Obstacles } from '#core/restoration/restoreObstacles';
 import type { AppliedChange } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
-import { mustStayAsWritten } from '#core/writes/checkRestored';
 import { Generations } from '#core/writes/generations';
-import { carryOutRestoration, type FormerKey, planRestoration, type RestorationPlan } from '#core/writes/restoration';
-import { findRestoreObstacles, type Obstacles } from '#core/writes/restoreObstacles';
 import { hasApiServer } from '#core/writes/runningApiServers';
 import { settleChanges } from '#core/writes/settleChanges';
 import { valueToWrite } from '#core/writes/valueToWrite';

@@ -6,14 +6,14 @@ import { presentItems } from '#core/base/collections';
 import type { CallOptions } from '#core/base/keyValue';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import type { AppliedChange } from '#core/writes/applyChanges';
 import {
   checkRestored,
   mustStayAsWritten,
   type RestorationCheck,
   type RestoredKey,
   restoredKeys,
-} from '#core/writes/checkRestored';
+} from '#core/restoration/checkRestored';
+import type { AppliedChange } from '#core/writes/applyChanges';
 import { errorSentence } from '#report/errors/errorSentences';
 import type { KnownConnections } from '#report/errors/knownConnections';
 import { durationText, keysText } from '#report/messageText';

@@ -5,7 +5,7 @@ import { keyText } from '#core/keyspace/keyText';
 import { isLockHeldByOther } from '#core/keyspace/locks';
 import { isShortLived } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
-import type { RestorationPlan } from '#core/writes/restoration';
+import type { RestorationPlan } from '#core/restoration/restoration';
 import { namesOf } from '#report/keyInput';
 import { keysText } from '#report/messageText';
 import { heldText } from '../../keys/runningProcesses';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, equalBytes } from '#core/base/bytes';
 import type { CallOptions } from '#core/base/keyValue';
+import { objectsAt, textAt } from '#core/formats/json';
 import { readKey } from '#core/keyspace/readKey';
-import { objectsAt, textAt } from '#core/kubernetes/json';
 import { placeOfStoredKey } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '#core/kubernetes/registryPath';
 import { formerFacts } from '#core/writes/objectLinks';

@@ -2,12 +2,12 @@
 
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '#core/base/bytes';
+import { type FieldPath, fieldAt, type JsonObject, listAt, withValueAt } from '#core/formats/json';
+import { writeJson } from '#core/formats/writeJson';
 import { keyText } from '#core/keyspace/keyText';
 import { oldestRevision } from '#core/keyspace/oldestRevision';
 import { readKey } from '#core/keyspace/readKey';
 import { findFieldChanges, nameOfElement } from '#core/kubernetes/fieldChanges';
-import { type FieldPath, fieldAt, type JsonObject, listAt, withValueAt } from '#core/kubernetes/json';
-import { writeJson } from '#core/kubernetes/writeJson';
 import { readObjectFacts } from '#core/writes/objectLinks';
 import { quoted } from '#report/keyInput';
 import { shortened } from '#report/messageText';

@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '#core/base/collections';
 import { keyText } from '#core/keyspace/keyText';
-import type { RestorationCheck, RestoredFinding } from '#core/writes/checkRestored';
+import type { RestorationCheck, RestoredFinding } from '#core/restoration/checkRestored';
 import { quoted } from '#report/keyInput';
 import { firstTexts, keysText, nameText, numberText, numberTexts } from '#report/messageText';
 import { type ClusterChange, refusedChange } from '../../clusterChange';

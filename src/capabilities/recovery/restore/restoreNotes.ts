@@ -1,9 +1,9 @@
 /** Notes that the user sees before a value from an earlier revision or a different cluster is restored. */
 import * as l10n from '@vscode/l10n';
+import { corruptionProblems } from '#core/base/decodingProblem';
 import type { KeyValue } from '#core/base/keyValue';
+import { isBeingDeleted, isJsonObject, textAt } from '#core/formats/json';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { corruptionProblems } from '#core/kubernetes/decodingProblem';
-import { isBeingDeleted, isJsonObject, textAt } from '#core/kubernetes/json';
 import { isKnownKind } from '#core/kubernetes/objectKinds';
 import { namesOf } from '#report/keyInput';
 import type { Lines } from '../../clusterChange';

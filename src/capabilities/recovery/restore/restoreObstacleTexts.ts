@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { describeStoredKey } from '#core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import type { AddressConflict } from '#core/writes/addressConflicts';
-import type { Obstacles } from '#core/writes/restoreObstacles';
-import type { ReturningVolumeState } from '#core/writes/returningObject';
+import type { AddressConflict } from '#core/restoration/addressConflicts';
+import type { Obstacles } from '#core/restoration/restoreObstacles';
+import type { ReturningVolumeState } from '#core/restoration/returningObject';
 import { giveKeysText } from '#report/encryptionAdvice';
 import { namesOf } from '#report/keyInput';
 import { keysText, nameText } from '#report/messageText';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotStore } from '#core/snapshot/snapshotStore';
-import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import type { WriteAheadLog } from '#core/wal/writeAheadLog';
 import { quoted } from '#report/keyInput';
 import { numberText } from '#report/messageText';
 import { revisionText } from '#report/revisionText';

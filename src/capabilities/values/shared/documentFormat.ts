@@ -1,11 +1,11 @@
-import { corruptedObjectAt } from '#core/kubernetes/corruptedValue';
+import type { MessageType } from '#core/formats/messageType';
+import type { Notation } from '#core/formats/notation';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
 import { hasWrongFieldType } from '#core/kubernetes/fieldTypes';
-import type { MessageType } from '#core/kubernetes/messageType';
-import type { Notation } from '#core/kubernetes/notation';
 import { kindOfResource } from '#core/kubernetes/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { isHelmConfigMap } from '#core/kubernetes/secretValue';
+import { isHelmConfigMap } from '#core/secrets/secretValue';
+import { corruptedObjectAt } from '#core/values/corruptedValue';
 
 /**
  * Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB

@@ -4,26 +4,26 @@ import { randomUUID } from 'node:crypto';
 import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
 import { startsOfLines } from '#core/base/textLines';
+import type { ConnectionKey } from '#core/connections/connectionConfiguration';
+import type { BrokenText } from '#core/formats/findBrokenText';
+import type { LayerKind } from '#core/formats/layer';
+import { bytesFromNotation } from '#core/formats/notation';
 import { keyText } from '#core/keyspace/keyText';
 import { dataEntriesOf, type ShownDataEntry, withDataEntry } from '#core/kubernetes/dataEntries';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import type { BrokenText } from '#core/kubernetes/findBrokenText';
-import type { LayerKind } from '#core/kubernetes/internal/layers/layer';
-import { bytesFromNotation } from '#core/kubernetes/notation';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson } from '#core/kubernetes/renderValue';
 import { wholeObject } from '#core/kubernetes/shownValue';
+import { kubernetesTime, withManager } from '#core/kubernetes/withManager';
+import { decodeValue } from '#core/values/decodeValue';
 import {
   encodeEditInThread,
   encodeMessageTextInThread,
   encodeNewInThread,
   findBrokenTextInThread,
   writeJsonLikeInThread,
-} from '#core/kubernetes/textThread';
-import { packValue, unpackValue } from '#core/kubernetes/unpackValue';
-import { kubernetesTime, withManager } from '#core/kubernetes/withManager';
-import type { ConnectionKey } from '#report/connectionConfiguration';
+} from '#core/values/textThread';
+import { packValue, unpackValue } from '#core/values/unpackValue';
 import { keepLineEndings } from '../lineEndings';
 import { chooseEditMode, isObjectKey, type ObjectForm } from './documentFormat';
 
@@ -178,7 +178,7 @@ async function encodeContent(
     return encodeMessageTextInThread(textOf(target, content), form.messageType, stored);
   }
   if (form?.notation === 'messagePack') {
-    const { messagePackOf } = await import('#core/kubernetes/messagePack');
+    const { messagePackOf } = await import('#core/formats/messagePack');
     return messagePackOf(textOf(target, content));
   }
   if (form?.notation) {

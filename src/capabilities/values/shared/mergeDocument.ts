@@ -1,18 +1,18 @@
 /** Applies an edit to a value that another client has changed since the edit began. */
 
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import type { JsonObject } from '#core/formats/json';
 import { dataEntriesOf, withDataEntry } from '#core/kubernetes/dataEntries';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import type { JsonObject } from '#core/kubernetes/json';
 import { type MergedFields, mergeChanges } from '#core/kubernetes/mergeChanges';
-import type { LineConflicts, MergeObstacle } from '#core/kubernetes/mergeText';
-import { findPlainJson } from '#core/kubernetes/plainJson';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson } from '#core/kubernetes/renderValue';
 import { wholeObject } from '#core/kubernetes/shownValue';
-import { encodeEditInThread, mergeJsonInThread, mergeTextInThread } from '#core/kubernetes/textThread';
-import { packValue, unpackValue } from '#core/kubernetes/unpackValue';
+import { decodeValue } from '#core/values/decodeValue';
+import type { LineConflicts, MergeObstacle } from '#core/values/mergeText';
+import { findPlainJson } from '#core/values/plainJson';
+import { encodeEditInThread, mergeJsonInThread, mergeTextInThread } from '#core/values/textThread';
+import { packValue, unpackValue } from '#core/values/unpackValue';
 import { isSameExceptStatus } from '#core/writes/concurrentChanges';
 import { findLifecycleChange, type LifecycleChange } from '#core/writes/lifecycleChange';
 import { chooseEditMode } from './documentFormat';

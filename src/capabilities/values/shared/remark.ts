@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '#core/base/collections';
-import type { FieldPath } from '#core/kubernetes/json';
+import type { FieldPath } from '#core/formats/json';
 import { namesOf } from '#report/keyInput';
 import { firstTexts } from '#report/messageText';
 

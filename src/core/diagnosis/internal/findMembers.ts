@@ -1,8 +1,8 @@
 /** Finds out whose each file is, and who the members are of which only others speak. */
 
 import { isLoopback } from '../../base/localAddresses';
-import { withoutUrlCredentials } from '../../kubernetes/secretText';
 import { addressOf, hostOfUrl } from '../../nodes/urlParts';
+import { withoutUrlCredentials } from '../../secrets/secretText';
 import type { SnapshotMember } from '../../snapshot/snapshotDescription';
 import type { Evidence } from '../evidence';
 import { initialClusterOf, type KnownMember, maxMembers, memberFlag, ownPeerUrl, peerUrlOf } from '../knownMember';

@@ -9,7 +9,7 @@ import { hasCode } from '../../base/errors';
 import { prefixRange } from '../../base/keyRange';
 import { PastKeys, type PastValues, type PastValuesOptions } from '../../keyspace/pastValues';
 import { walkValues } from '../../keyspace/walkValues';
-import { isReadableAtRest } from '../../kubernetes/atRestLabel';
+import { isReadableAtRest } from '../../values/atRestLabel';
 import type { WatchEvent } from '../watchKeys';
 import { type PastSource, readEvents } from './pastEvents';
 

@@ -1,8 +1,8 @@
 /** Reads and writes the small protobuf messages that etcd stores beside its keys: leases, alarms, users and roles. */
 
 import { joinBytes } from '../../base/bytes';
-import { ProblemError } from '../../kubernetes/decodingProblem';
-import { readWireFields, WireReader, wireType } from '../../kubernetes/wireReader';
+import { ProblemError } from '../../base/decodingProblem';
+import { readWireFields, WireReader, wireType } from '../../protobuf/wireReader';
 
 interface ProtobufField {
   readonly number: number;

@@ -1,6 +1,6 @@
 import type { ValueRow } from '#capabilities/browse/shared/valueRows';
 import type { LiveRow } from '#core/etcd/liveRows';
-import type { JsonObject } from '#core/kubernetes/json';
+import type { JsonObject } from '#core/formats/json';
 import type { Cell } from '#core/kubernetes/tableCells';
 import type { ProblemState } from '#protocol/tableMessages';
 

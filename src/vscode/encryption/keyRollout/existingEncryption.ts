@@ -3,7 +3,7 @@ import { hasCode } from '#core/base/errors';
 import { findKubernetes } from '#core/health/kubernetesFacts';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { walkValues } from '#core/keyspace/walkValues';
-import { isReadableAtRest } from '#core/kubernetes/atRestLabel';
+import { isReadableAtRest } from '#core/values/atRestLabel';
 import type { Connection } from '../../shared/connections/connection';
 
 /** The names of connected clusters to which a new EncryptionConfiguration could do harm. */

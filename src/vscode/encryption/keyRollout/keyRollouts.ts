@@ -12,10 +12,10 @@ import {
 import { readConfiguration, readHashedConfiguration } from '#capabilities/encryption/shared/readConfiguration';
 import { presentItems } from '#core/base/collections';
 import { DisposableOwner } from '#core/base/disposable';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { allKeyNames } from '#core/encryption/encryptionConfiguration';
 import { nextRolloutFile, rolloutStage } from '#core/encryption/rolloutStage';
 import { commands } from '#manifest/commands';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { errorSentence } from '#report/errors/errorSentences';
 import { numberText } from '#report/messageText';
 import type { ReportView } from '#report/reportView';

@@ -1,6 +1,6 @@
 import { storageNameOf } from '#capabilities/health/shared/savedResults';
 import { list, optional, record, text } from '#core/base/shape';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { EditorStorage, Stored } from '../../shared/editorStorage';
 
 /** A rollout that a user follows, possibly for days. Its progress is that of the cluster. */

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { TimelineInput } from '#capabilities/history/index';
 import { parseRevision, parseTime } from '#capabilities/resolveRevision';
-import { isCluster, isFile } from '#report/connectionConfiguration';
+import { isCluster, isFile } from '#core/connections/connectionConfiguration';
 import { shortened } from '#report/messageText';
 import { isSample } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';

@@ -14,8 +14,8 @@ import {
 import { presentItems } from '#core/base/collections';
 import { DisposableStore } from '#core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '#core/base/errors';
+import type { RestorationCheck } from '#core/restoration/checkRestored';
 import type { AppliedChange } from '#core/writes/applyChanges';
-import type { RestorationCheck } from '#core/writes/checkRestored';
 import { quoted } from '#report/keyInput';
 import { keysText } from '#report/messageText';
 import { showError } from '../../shared/commandRegistry';

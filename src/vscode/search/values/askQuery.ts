@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
-import { parseFieldQuery, type ValueQuery } from '#core/kubernetes/valueQuery';
+import { parseFieldQuery, type ValueQuery } from '#core/values/valueQuery';
 import { keysText } from '#report/messageText';
 import { createQuickPick } from '../../shared/dialogs/dialogs';
 

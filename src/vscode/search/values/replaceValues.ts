@@ -1,5 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { replacementChange } from '#capabilities/search/index';
+import {
+  createReplacer,
+  type LeftOut,
+  type PlannedReplacements,
+  planReplacements,
+  type ReplacementRequest,
+  wantedIn,
+  withoutInvalid,
+} from '#capabilities/search/shared/planReplacements';
+import type { TextChange, ValueReplacer } from '#capabilities/search/shared/replaceInValue';
 import { skippedSentences } from '#capabilities/search/shared/skippedValues';
 import { hexFromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
@@ -9,16 +19,6 @@ import { keysText, shortened } from '#report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';
 import { showInformationMessage, showInputBox, withCancellableProgress } from '../../shared/dialogs/dialogs';
-import {
-  createReplacer,
-  type LeftOut,
-  type PlannedReplacements,
-  planReplacements,
-  type ReplacementRequest,
-  wantedIn,
-  withoutInvalid,
-} from '../../shared/replacements/planReplacements';
-import type { TextChange, ValueReplacer } from '../../shared/replacements/replaceInValue';
 import { reviewReplacements } from '../../shared/replacements/reviewReplacements';
 import type { Services } from '../../shared/services';
 import { loadMessageTypes } from '../../shared/values/messageTypeSettings';

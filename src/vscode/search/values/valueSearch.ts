@@ -4,7 +4,7 @@ import type { Disposable } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 import { type EtcdscopeError, hasCode, throwIfUnexpected } from '#core/base/errors';
 import type { FoundValue, SearchValuesOptions, SearchValuesProgress } from '#core/inspection/searchValues';
-import type { ValueQuery } from '#core/kubernetes/valueQuery';
+import type { ValueQuery } from '#core/values/valueQuery';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 
 export interface SearchRequest {

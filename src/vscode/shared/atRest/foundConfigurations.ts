@@ -3,7 +3,7 @@ import { isAbsolute, join } from 'node:path';
 import { parse } from 'yaml';
 import { presentItems } from '#core/base/collections';
 import { readTextFile } from '#core/base/textFile';
-import { type JsonValue, listAt, textAt } from '#core/kubernetes/json';
+import { type JsonValue, listAt, textAt } from '#core/formats/json';
 
 export interface FoundConfiguration {
   readonly file: string;

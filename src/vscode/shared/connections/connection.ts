@@ -2,11 +2,11 @@ import type { Source } from '#capabilities/source';
 import type { Disposable } from '#core/base/disposable';
 import type { Event } from '#core/base/emitter';
 import type { EtcdscopeError } from '#core/base/errors';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { ClusterCondition } from '#core/health/clusterCondition';
 import type { ClusterFacts } from '#core/health/healthFacts';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 
 export type ConnectionState =
   | { readonly kind: 'disconnected' | 'connecting' | 'connected' }

@@ -1,5 +1,5 @@
 import { presentItems } from '#core/base/collections';
-import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
 import type { EditorStorage, Stored } from '../editorStorage';
 
 /**

@@ -1,11 +1,11 @@
 import type { Source } from '#capabilities/source';
 import type { Disposable } from '#core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage, throwIfAborted } from '#core/base/errors';
+import { type ConnectionConfiguration, describeAddress } from '#core/connections/connectionConfiguration';
 import type { HistoryMark } from '#core/etcd/historyMark';
 import type { ClusterCondition } from '#core/health/clusterCondition';
 import type { ClusterFacts } from '#core/health/healthFacts';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { type ConnectionConfiguration, describeAddress } from '#report/connectionConfiguration';
 import type { OpenConnection, OpenedConnection } from '#sources/openedConnection';
 import type { Connection, ConnectionIntent, ConnectionState, ConnectOptions } from './connection';
 

@@ -3,8 +3,8 @@ import { isRecord } from '#core/base/collections';
 import { DisposableOwner } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 import { EtcdscopeError } from '#core/base/errors';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { settings } from '#manifest/ids';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { makeConnectionId, type ParsedConnections, parseConnections } from '#sources/settings/parseConnections';
 
 /** The fields of a connection that can be changed. Fields that are present but undefined are removed. */

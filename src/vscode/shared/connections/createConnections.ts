@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
+import { isCluster } from '#core/connections/connectionConfiguration';
 import { contextKeys } from '#manifest/ids';
-import { isCluster } from '#report/connectionConfiguration';
 import type { OpenConnection } from '#sources/openedConnection';
 import type { ParsedConnections } from '#sources/settings/parseConnections';
 import { setContext, showError } from '../commandRegistry';

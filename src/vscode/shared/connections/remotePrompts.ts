@@ -2,8 +2,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { EtcdscopeError } from '#core/base/errors';
+import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
 import { describePod } from '#report/certificatePodQuestion';
-import { type ConnectionConfiguration, sshHosts } from '#report/connectionConfiguration';
 import { sentences } from '#report/errors/texts/errorText';
 import { sudoReason } from '#report/errors/texts/tunnelTexts';
 import { shortened } from '#report/messageText';

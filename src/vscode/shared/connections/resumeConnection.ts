@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { hasCode, throwUnless } from '#core/base/errors';
-import { isCluster } from '#report/connectionConfiguration';
+import { isCluster } from '#core/connections/connectionConfiguration';
 import type { Connections } from './connection';
 import type { ConnectionLog } from './connectionManager';
 

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Limiter } from '#core/base/concurrency';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import type { SecretRequest } from '#sources/openConnection';
 import type { SecretKind } from '#sources/openedConnection';
 import { type PasswordQuestion, permitPassword } from '#sources/permitPassword';

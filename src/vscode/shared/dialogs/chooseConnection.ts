@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '#core/base/errors';
+import { isCluster, isFile, placeOf } from '#core/connections/connectionConfiguration';
 import { commands } from '#manifest/commands';
-import { isCluster, isFile, placeOf } from '#report/connectionConfiguration';
 import { shortened } from '#report/messageText';
 import type { Connection, Connections } from '../connections/connection';
 import { connectionOfActiveTab } from '../panels/openTabs';

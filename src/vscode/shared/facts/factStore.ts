@@ -19,11 +19,11 @@ import {
 import { DisposableOwner } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 import { hasCode } from '#core/base/errors';
+import { type ConnectionConfiguration, isCluster, placeOf } from '#core/connections/connectionConfiguration';
 import { judgeClusterCondition } from '#core/health/clusterCondition';
 import type { ClusterFacts } from '#core/health/healthFacts';
 import type { HealthReport } from '#core/health/healthReport';
 import { type AuthenticationReading, asksForUser, withNewerAuthentication } from '#core/health/newerFacts';
-import { type ConnectionConfiguration, isCluster, placeOf } from '#report/connectionConfiguration';
 import { errorSummary, failureSentence } from '#report/errors/errorSentences';
 import { type Connection, type Connections, isKine } from '../connections/connection';
 import type { EditorStorage, Stored } from '../editorStorage';

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { prefixRange } from '#core/base/keyRange';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { settleAsFact } from '#core/health/fact';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { commands } from '#manifest/commands';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
 import { shownSource } from '../connections/connectedSource';
 import type { Services } from '../services';
 import { isKeyTarget } from '../targets/keyTarget';

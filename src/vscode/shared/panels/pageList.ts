@@ -1,9 +1,9 @@
 /** The pages about a connection, which share one tab. */
 import * as l10n from '@vscode/l10n';
 import type { CapabilityName } from '#capabilities/index';
+import { isCluster, sourceKind } from '#core/connections/connectionConfiguration';
 import type { CommandName } from '#manifest/commands';
 import type { Navigation } from '#protocol/navigation';
-import { isCluster, sourceKind } from '#report/connectionConfiguration';
 import { shortened } from '#report/messageText';
 import { type Connection, isKine } from '../connections/connection';
 

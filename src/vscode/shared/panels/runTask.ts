@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
+import { isCluster } from '#core/connections/connectionConfiguration';
 import { commands } from '#manifest/commands';
 import { about, type TaskButton } from '#report/buttons';
-import { isCluster } from '#report/connectionConfiguration';
 import type { Connections } from '../connections/connection';
 
 /** Runs the command of a button in the tab of a connection. */

@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { type LeftOut, type PlannedReplacements, wantedIn } from '#capabilities/search/shared/planReplacements';
+import { replaceAll, type ValueReplacer } from '#capabilities/search/shared/replaceInValue';
 import { DisposableOwner } from '#core/base/disposable';
 import type { KeyValue } from '#core/base/keyValue';
 import { keyScheme, replacementScheme } from '#manifest/ids';
 import { shortenedKey } from '#report/keyInput';
 import type { Services } from '../services';
 import { targetFromUri, uriFromKey } from '../targets/keyUri';
-import { type LeftOut, type PlannedReplacements, wantedIn } from './planReplacements';
-import { replaceAll, type ValueReplacer } from './replaceInValue';
 
 export interface Review {
   readonly connectionId: string;

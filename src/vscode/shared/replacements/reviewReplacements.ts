@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { Excerpt } from '#capabilities/search/shared/excerpts';
+import { chosenPlace, type PlannedValue } from '#capabilities/search/shared/planReplacements';
 import { hexFromBytes } from '#core/base/bytes';
 import { DisposableOwner, DisposableStore } from '#core/base/disposable';
 import { visibleText } from '#core/base/visibleText';
@@ -11,8 +13,6 @@ import { setContext } from '../commandRegistry';
 import { etcdPrefixesOf } from '../connections/connection';
 import type { Services } from '../services';
 import { appearanceOfKey } from '../targets/keyAppearance';
-import type { Excerpt } from './excerpts';
-import { chosenPlace, type PlannedValue } from './planReplacements';
 import { ReplacementDocuments, type Review } from './replacementDocuments';
 
 interface ValueNode {

@@ -9,11 +9,11 @@ import * as vscode from 'vscode';
 import { isRecord } from '#core/base/collections';
 import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '#core/base/errors';
 import { fileVersion } from '#core/base/regularFile';
-import { describeChange } from '#core/kubernetes/describeChange';
-import type { MessageSchemaFile } from '#core/kubernetes/messageType';
-import { type MessageType, type MessageTypeOf, matchesMessagePrefix } from '#core/kubernetes/messageType';
+import type { MessageSchemaFile } from '#core/formats/messageType';
+import { type MessageType, type MessageTypeOf, matchesMessagePrefix } from '#core/formats/messageType';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { readSchemaFileInThread } from '#core/kubernetes/textThread';
+import { describeChange } from '#core/values/describeChange';
+import { readSchemaFileInThread } from '#core/values/textThread';
 import { settings } from '#manifest/ids';
 import { errorSentence } from '#report/errors/errorSentences';
 import { offerCommands, showWarningMessage } from '../dialogs/dialogs';
@@ -96,7 +96,7 @@ export async function loadDescribeChange(ofConnection: EtcdPrefixes): Promise<ty
   if (messageTypeEntries().length === 0) {
     return describeChange;
   }
-  const { readableChange } = await import('#core/kubernetes/messageDocument');
+  const { readableChange } = await import('#core/values/messageDocument');
   return (change, etcdPrefixes, options) => {
     const type = typeOf(change.key);
     return describeChange(type ? readableChange(change, type) : change, etcdPrefixes, options);

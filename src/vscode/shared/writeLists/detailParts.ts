@@ -1,7 +1,7 @@
 /** The parts of the details of a write that Watch and History share. */
 import { keyText } from '#core/keyspace/keyText';
-import type { ValueChange } from '#core/kubernetes/describeChange';
 import type { FieldChange } from '#core/kubernetes/fieldChange';
+import type { ValueChange } from '#core/values/describeChange';
 import type { DetailsView, FieldView } from '#protocol/watch';
 import { placeText } from '#report/changeWords';
 

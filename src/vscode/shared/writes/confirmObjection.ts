@@ -3,7 +3,7 @@ import { connectionLine } from '#capabilities/keys/shared/changeLines';
 import { hasOnlyHazards } from '#capabilities/values/shared/remark';
 import { objectionLines, type WriteReview } from '#capabilities/values/shared/reviewWrites';
 import { EtcdscopeError } from '#core/base/errors';
-import type { ConnectionConfiguration } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { shortenedKey } from '#report/keyInput';
 import { showWarningMessage } from '../dialogs/dialogs';
 

@@ -13,8 +13,8 @@ import {
 } from '#capabilities/history/shared/blameTexts';
 import { utcSpanText } from '#capabilities/timeSpanTexts';
 import { presentItems } from '#core/base/collections';
-import { fieldEdit } from '#core/kubernetes/fieldLines';
-import { fieldAt } from '#core/kubernetes/json';
+import { fieldAt } from '#core/formats/json';
+import { fieldEdit } from '#core/values/fieldLines';
 import { commands } from '#manifest/commands';
 import { nameText, numberText } from '#report/messageText';
 import { revisionText } from '#report/revisionText';

@@ -4,9 +4,9 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readDefinition, readNames, successorOf } from '#capabilities/values/index';
 import { presentItems } from '#core/base/collections';
+import type { JsonValue } from '#core/formats/json';
+import { type LinePart, ObjectText } from '#core/formats/objectText';
 import { type FieldShape, shapeOfKind } from '#core/kubernetes/fieldShapes';
-import type { JsonValue } from '#core/kubernetes/json';
-import { type LinePart, ObjectText } from '#core/kubernetes/objectText';
 import {
   cursorAt,
   maxProposals,

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { brokenSentence, editProblemSentence } from '#capabilities/values/index';
 import { type EtcdscopeError, hasCode } from '#core/base/errors';
-import { type EditError, isEditError } from '#core/kubernetes/editError';
+import { type EditError, isEditError } from '#core/formats/editError';
 import { commands } from '#manifest/commands';
 import { errorSentence } from '#report/errors/errorSentences';
 import { shortened } from '#report/messageText';

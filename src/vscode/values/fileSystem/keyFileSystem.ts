@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { errorAbout } from '#capabilities/errorAbout';
 import { DisposableOwner } from '#core/base/disposable';
 import { hasCode, isOutage, throwUnless } from '#core/base/errors';
-import { isEditError } from '#core/kubernetes/editError';
+import { isEditError } from '#core/formats/editError';
 import type { Services } from '../../shared/services';
 import { findOpenDocument, hasEditor, isOpenAsNotebook } from '../openDocuments';
 import { digestOfText, toBaseRevision } from '../saving/baseRevision';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '#core/base/disposable';
-import { type GuessedLanguage, guessLanguage } from '#core/kubernetes/guessLanguage';
-import { maxOutlineEntries, type OutlineEntry, outlineOfText } from '#core/kubernetes/textOutline';
+import { type GuessedLanguage, guessLanguage } from '#core/formats/guessLanguage';
+import { maxOutlineEntries, type OutlineEntry, outlineOfText } from '#core/formats/textOutline';
 import { binaryLanguage } from '#manifest/ids';
 import { numberText, shortened } from '#report/messageText';
 import type { DocumentStates } from '../documentStates';

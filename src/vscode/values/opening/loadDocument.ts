@@ -5,12 +5,12 @@ import { isObjectKey, type ObjectForm } from '#capabilities/values/shared/docume
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { hasCode } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
+import type { MessageType } from '#core/formats/messageType';
 import { readKey } from '#core/keyspace/readKey';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import type { MessageText } from '#core/kubernetes/messageDocument';
-import type { MessageType } from '#core/kubernetes/messageType';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { decodeContentInThread, renderInThread, textOfMessageInThread } from '#core/kubernetes/textThread';
+import { decodeValue } from '#core/values/decodeValue';
+import type { MessageText } from '#core/values/messageDocument';
+import { decodeContentInThread, renderInThread, textOfMessageInThread } from '#core/values/textThread';
 import { errorSentence } from '#report/errors/errorSentences';
 import { shortened } from '#report/messageText';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';

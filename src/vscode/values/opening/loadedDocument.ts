@@ -1,9 +1,9 @@
 import type { Protection } from '#capabilities/encryption/shared/atRestValues';
 import type { ObjectForm } from '#capabilities/values/shared/documentFormat';
 import type { KeyValue } from '#core/base/keyValue';
+import type { LayerKind } from '#core/formats/layer';
 import type { ShownDataEntry } from '#core/kubernetes/dataEntries';
 import type { AtRestNames, DecodedValue } from '#core/kubernetes/decodedValue';
-import type { LayerKind } from '#core/kubernetes/internal/layers/layer';
 import type { binaryLanguage } from '#manifest/ids';
 import type { IdentityMismatch } from '../problems/identityMismatches';
 

@@ -8,11 +8,11 @@ import {
   isEditableAsBytes,
 } from '#capabilities/values/shared/documentFormat';
 import { presentItems } from '#core/base/collections';
+import { layersText } from '#core/formats/layer';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { layersText } from '#core/kubernetes/internal/layers/layer';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { formatOneLineJsonInThread, textOfMessageInThread } from '#core/kubernetes/textThread';
+import { decodeValue } from '#core/values/decodeValue';
+import { formatOneLineJsonInThread, textOfMessageInThread } from '#core/values/textThread';
 import { commands } from '#manifest/commands';
 import { shortened } from '#report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

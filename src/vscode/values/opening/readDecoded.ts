@@ -2,7 +2,7 @@ import { EtcdscopeError } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
 import { readKey } from '#core/keyspace/readKey';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeContentInThread } from '#core/kubernetes/textThread';
+import { decodeContentInThread } from '#core/values/textThread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';

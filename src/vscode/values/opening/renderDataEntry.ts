@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { chooseEditMode } from '#capabilities/values/shared/documentFormat';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
-import { invalidJsonAt } from '#core/kubernetes/corruptedValue';
+import { guessLanguage } from '#core/formats/guessLanguage';
+import { textOfBytes } from '#core/formats/notation';
 import { dataEntriesOf, isEditableAsText, type ShownDataEntry } from '#core/kubernetes/dataEntries';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { guessLanguage } from '#core/kubernetes/guessLanguage';
-import { textOfBytes } from '#core/kubernetes/notation';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { invalidJsonAt } from '#core/values/corruptedValue';
+import { decodeValue } from '#core/values/decodeValue';
 import { binaryLanguage } from '#manifest/ids';
 import type { RenderedValue } from './loadedDocument';
 import { hasTooManyBrackets } from './manyBrackets';

@@ -8,16 +8,16 @@ import {
 } from '#capabilities/values/shared/documentFormat';
 import { bytesFromText } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
-import { corruptedObjectAt, invalidJsonAt } from '#core/kubernetes/corruptedValue';
+import { mayBeEncodedText } from '#core/formats/guessLanguage';
+import { isJsonObject } from '#core/formats/json';
+import { layersText } from '#core/formats/layer';
+import { textOfBytes } from '#core/formats/notation';
+import { renderHex } from '#core/formats/renderHex';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { mayBeEncodedText } from '#core/kubernetes/guessLanguage';
-import { layersText } from '#core/kubernetes/internal/layers/layer';
-import { isJsonObject } from '#core/kubernetes/json';
-import { textOfBytes } from '#core/kubernetes/notation';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { renderHex } from '#core/kubernetes/renderHex';
-import { isHelmConfigMap, isSecretObject } from '#core/kubernetes/secretValue';
-import { formatOneLineJsonInThread, hasSecretInThread, renderInThread } from '#core/kubernetes/textThread';
+import { isHelmConfigMap, isSecretObject } from '#core/secrets/secretValue';
+import { corruptedObjectAt, invalidJsonAt } from '#core/values/corruptedValue';
+import { formatOneLineJsonInThread, hasSecretInThread, renderInThread } from '#core/values/textThread';
 import { binaryLanguage } from '#manifest/ids';
 import { compressionProblemText } from '#report/compressedTexts';
 import { nameText, numberTexts, shortened } from '#report/messageText';
@@ -100,7 +100,7 @@ async function renderChosen(
     return { content, isEditable: isExact };
   }
   if (notation === 'messagePack') {
-    const { textOfMessagePack } = await import('#core/kubernetes/messagePack');
+    const { textOfMessagePack } = await import('#core/formats/messagePack');
     const { text, isEditable } = textOfMessagePack(value) ?? {};
     return text === undefined
       ? undefined

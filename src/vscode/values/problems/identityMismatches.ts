@@ -1,5 +1,5 @@
+import { isJsonObject } from '#core/formats/json';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { isJsonObject } from '#core/kubernetes/json';
 import { groupOfApiVersion, placeOfKey } from '#core/kubernetes/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
 

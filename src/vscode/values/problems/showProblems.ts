@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
-import { findOutlineEntry, outlineOfText } from '#core/kubernetes/textOutline';
+import { findOutlineEntry, outlineOfText } from '#core/formats/textOutline';
 import { keyScheme } from '#manifest/ids';
 import { shortened } from '#report/messageText';
 import type { DocumentStates } from '../documentStates';

@@ -8,7 +8,7 @@ import {
   referencesAt,
 } from '#core/kubernetes/referencesInText';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { findReferencesInThread } from '#core/kubernetes/textThread';
+import { findReferencesInThread } from '#core/values/textThread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import type { DocumentTarget } from '../../shared/targets/keyUri';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { presentItems } from '#core/base/collections';
-import type { LineConflicts, MergeObstacle } from '#core/kubernetes/mergeText';
+import type { LineConflicts, MergeObstacle } from '#core/values/mergeText';
 import { shortenedKey } from '#report/keyInput';
 import { firstNames, numberText, shortened } from '#report/messageText';
 import { type Connection, type Connections, wasAddressEdited } from '../../shared/connections/connection';

@@ -5,10 +5,10 @@ import { type MergedDocument, mergeDocument, type ValueEdit } from '#capabilitie
 import { equalBytes } from '#core/base/bytes';
 import { EtcdscopeError, hasCode } from '#core/base/errors';
 import type { KeyValue } from '#core/base/keyValue';
+import { isEditError } from '#core/formats/editError';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { ValueFormat } from '#core/kubernetes/decodedValue';
-import { isEditError } from '#core/kubernetes/editError';
-import type { MergeObstacle } from '#core/kubernetes/mergeText';
+import type { MergeObstacle } from '#core/values/mergeText';
 import { digestOfContent, isSameState, type KeyState, stateOf } from './baseRevision';
 import { type DocumentSaverOptions, keyFacts, type SaveConflict, type SaveRequest } from './saveRequest';
 

@@ -1,8 +1,8 @@
 import type * as vscode from 'vscode';
 import type { KeyValue } from '#core/base/keyValue';
+import { describeAddress } from '#core/connections/connectionConfiguration';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
-import { describeAddress } from '#report/connectionConfiguration';
 import { connectedCluster } from '../../shared/connections/connectedSource';
 import { targetFromUri } from '../../shared/targets/keyUri';
 import type { ExternalChange } from '../documentStates';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { DisposableOwner } from '#core/base/disposable';
-import { describeAddress } from '#report/connectionConfiguration';
+import { describeAddress } from '#core/connections/connectionConfiguration';
 import type { Services } from '../../shared/services';
 import { pendingKeys } from '../../shared/values/pendingKeys';
 import type { DocumentStates } from '../documentStates';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '#core/base/errors';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
 import { dataEntriesOf } from '#core/kubernetes/dataEntries';
-import { isSecretObject } from '#core/kubernetes/secretValue';
+import { isSecretObject } from '#core/secrets/secretValue';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
 import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
 import type { Stored } from '../../shared/editorStorage';
 import type { Services } from '../../shared/services';

@@ -4,7 +4,7 @@ import { DisposableOwner } from '#core/base/disposable';
 import { anyText, count, list, optional, record, type ShapeType } from '#core/base/shape';
 import { storedFormats } from '#core/base/storedFormats';
 import { hasPlaceholder } from '#core/kubernetes/placeholders';
-import { containsSecret } from '#core/kubernetes/secretText';
+import { containsSecret } from '#core/secrets/secretText';
 import type { EditorStorage, Stored } from '../../shared/editorStorage';
 import { revealedValues } from '../../shared/values/revealedValues';
 import type { DocumentStates } from '../documentStates';

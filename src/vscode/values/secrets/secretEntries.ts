@@ -2,7 +2,7 @@ import { hasEncodedData } from '#capabilities/values/shared/documentFormat';
 import { textFromBytes } from '#core/base/bytes';
 import { secretDataOf } from '#core/kubernetes/dataEntries';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { packedTextsInThread } from '#core/kubernetes/textThread';
+import { packedTextsInThread } from '#core/values/textThread';
 
 /** A value in the data of a Secret. */
 export interface SecretEntry {

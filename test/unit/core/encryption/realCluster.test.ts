@@ -9,9 +9,9 @@ import { encryptAtRest } from '#core/encryption/encryptAtRest';
 import type { EncryptionProvider } from '#core/encryption/encryptionConfiguration';
 import { parseAtRest } from '#core/encryption/parseAtRest';
 import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionConfiguration';
-import { isEncryptedAtRest } from '#core/kubernetes/atRestLabel';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
+import { isJsonObject, type JsonObject } from '#core/formats/json';
+import { isEncryptedAtRest } from '#core/values/atRestLabel';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys, truthFiles } from '#test/support/kubernetesA';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 

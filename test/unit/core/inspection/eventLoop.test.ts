@@ -5,8 +5,8 @@ import { type Collector, inspect } from '#core/inspection/inspect';
 import { searchValues } from '#core/inspection/searchValues';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { walkValues } from '#core/keyspace/walkValues';
-import { maxAtOnce } from '#core/kubernetes/textThread';
-import { parseFieldQuery } from '#core/kubernetes/valueQuery';
+import { maxAtOnce } from '#core/values/textThread';
+import { parseFieldQuery } from '#core/values/valueQuery';
 import { withLoopTurns } from '#test/support/loopTurns';
 import { MemoryReader } from '#test/support/memoryReader';
 

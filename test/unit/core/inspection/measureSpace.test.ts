@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
+import { isJsonObject } from '#core/formats/json';
 import { SpaceTree } from '#core/inspection/internal/spaceTree';
 import { measureSpace } from '#core/inspection/measureSpace';
 import type { SpaceArea, SpaceTotals } from '#core/inspection/spaceTotals';
 import { keyText } from '#core/keyspace/keyText';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { isJsonObject } from '#core/kubernetes/json';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 import { MemoryReader } from '#test/support/memoryReader';
 import { seededRandom } from '#test/support/seededRandom';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import { RawFilter } from '#core/inspection/rawFilter';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { findKind, knownKinds, type MessageType } from '#core/kubernetes/schema';
-import { parseFieldQuery } from '#core/kubernetes/valueQuery';
+import { parseFieldQuery } from '#core/values/valueQuery';
 
 const mayMatch = (query: string, value: Uint8Array) =>
   new RawFilter(parseFieldQuery(query) ?? assert.fail()).mayMatch(value);

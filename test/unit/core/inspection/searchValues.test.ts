@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
+import { valueReplacer } from '#capabilities/search/shared/replaceInValue';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { hasCode } from '#core/base/errors';
 import { type SearchValuesProgress, searchValues } from '#core/inspection/searchValues';
 import { keyText } from '#core/keyspace/keyText';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderYaml } from '#core/kubernetes/renderValue';
-import { replacementsInThread } from '#core/kubernetes/textThread';
-import { fieldQueryOrProblem, parseFieldQuery, type TextQuery, type ValueQuery } from '#core/kubernetes/valueQuery';
+import { decodeValue } from '#core/values/decodeValue';
+import { replacementsInThread } from '#core/values/textThread';
+import { fieldQueryOrProblem, parseFieldQuery, type TextQuery, type ValueQuery } from '#core/values/valueQuery';
 import { storedKeys } from '#test/support/kubernetesA';
 import { MemoryReader } from '#test/support/memoryReader';
-import { valueReplacer } from '#vscode/shared/replacements/replaceInValue';
 
 /** An expression that takes years for one of two texts. */
 const slowQuery: TextQuery = { kind: 'regularExpression', text: '^(a+)+$' };

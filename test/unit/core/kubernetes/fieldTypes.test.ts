@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { isKubernetesObject } from '#capabilities/values/shared/documentFormat';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
 import { hasWrongFieldType } from '#core/kubernetes/fieldTypes';
 import { renderJson } from '#core/kubernetes/renderValue';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 
 describe('an object that is stored as JSON', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import type { JsonObject } from '#core/formats/json';
 import { hasLostLastFinalizer, hasLostNamespaceFinalizer } from '#core/kubernetes/finalizers';
-import type { JsonObject } from '#core/kubernetes/json';
 
 const deletionTimestamp = '2026-12-01T12:00:00Z';
 const objectOf = (finalizers: readonly string[], metadata: JsonObject = { deletionTimestamp }): JsonObject => ({

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import { emptyBytes } from '#core/base/bytes';
+import { sortedKeys } from '#core/formats/fieldOrder';
+import { writeYaml } from '#core/formats/writeYaml';
 import { newestRelease } from '#core/inspection/removedVersions.generated';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { sortedKeys } from '#core/kubernetes/internal/render/fieldOrder';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
-import { writeYaml } from '#core/kubernetes/writeYaml';
+import { decodeValue } from '#core/values/decodeValue';
 import { kubernetesTestData, newestTestData, type TestObject } from '#test/support/kubernetesTestData';
 
 /** A message of the watch protocol, which is never stored. Its envelope names no kind. */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { parseAllDocuments } from 'yaml';
 import { bytesFromText } from '#core/base/bytes';
+import { isJsonObject, type JsonObject } from '#core/formats/json';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
 import { ManifestList, manifestOf } from '#core/kubernetes/manifests';
 import { placesOfKind } from '#core/kubernetes/objectKinds';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys, truthFiles } from '#test/support/kubernetesA';
 
 interface StoredObject {

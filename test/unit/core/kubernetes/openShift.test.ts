@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesFromText, equalBytes } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
-import { matchValues } from '#core/kubernetes/internal/search/matchValues';
-import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
+import { isJsonObject, type JsonObject } from '#core/formats/json';
+import { encodeEdit } from '#core/kubernetes/encodeEdit';
 import { manifestOf } from '#core/kubernetes/manifests';
 import { objectOfKey } from '#core/kubernetes/registryObjects';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderYaml } from '#core/kubernetes/renderValue';
+import { decodeValue } from '#core/values/decodeValue';
+import { matchValues } from '#core/values/internal/search/matchValues';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 
 /** Objects that OpenShift's own Go types wrote, see the README beside them. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
 import { createPlaceholder, findPlaceholders } from '#core/kubernetes/placeholders';
+import { decodeValue } from '#core/values/decodeValue';
 
 const key = bytesFromText('/registry/secrets/shop/db');
 const placeholder = createPlaceholder(['data', 'password'], 'aHVudGVyMg==', bytesFromText('key'));

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
 import { textFromBytes } from '#core/base/bytes';
+import { isJsonObject, type JsonObject } from '#core/formats/json';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue, decodeValueMetadata } from '#core/kubernetes/decodeValue';
-import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
 import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { decodeValue, decodeValueMetadata } from '#core/values/decodeValue';
 import { type StoredKey, storedKeys, truthFiles } from '#test/support/kubernetesA';
 
 interface ServedResource {

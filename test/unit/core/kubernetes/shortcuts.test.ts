@@ -2,25 +2,25 @@
 
 import assert from 'node:assert/strict';
 import { emptyBytes } from '#core/base/bytes';
+import { maxNesting } from '#core/base/decodingProblem';
+import { isJsonObject, type JsonValue } from '#core/formats/json';
+import { parseJson } from '#core/formats/parseJson';
 import { summarizeObject } from '#core/inspection/internal/leftovers/objectFacts';
-import { decodeCreated } from '#core/inspection/internal/whatChanged/objectChanges';
-import { decodedIn, fieldsFor } from '#core/inspection/internal/whatChanged/writtenObject';
 import { findBuiltInTable, summarizeRow } from '#core/kubernetes/builtInTables';
-import { corruptedAt } from '#core/kubernetes/corruptedValue';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeForTable, decodePartly, decodeValue } from '#core/kubernetes/decodeValue';
-import { maxNesting } from '#core/kubernetes/decodingProblem';
 import { FieldSelection, skippedField } from '#core/kubernetes/fieldSelection';
-import { parseJson } from '#core/kubernetes/internal/parseJson';
-import { matchValues } from '#core/kubernetes/internal/search/matchValues';
-import { isJsonObject, type JsonValue } from '#core/kubernetes/json';
-import { fieldsThatMatch } from '#core/kubernetes/matchFields';
 import { hasEnvelope } from '#core/kubernetes/objectEnvelope';
 import { describeRegistryKey } from '#core/kubernetes/registryPath';
 import { findKind, type MessageType } from '#core/kubernetes/schema';
 import { wholeObject } from '#core/kubernetes/shownValue';
-import { parseFieldQuery } from '#core/kubernetes/valueQuery';
 import { writeOrigin } from '#core/kubernetes/writeOrigin';
+import { corruptedAt } from '#core/values/corruptedValue';
+import { decodeForTable, decodePartly, decodeValue } from '#core/values/decodeValue';
+import { matchValues } from '#core/values/internal/search/matchValues';
+import { fieldsThatMatch } from '#core/values/matchFields';
+import { parseFieldQuery } from '#core/values/valueQuery';
+import { decodeCreated } from '#core/why/internal/objectChanges';
+import { decodedIn, fieldsFor } from '#core/why/internal/writtenObject';
 import { storedKeys } from '#test/support/kubernetesA';
 import { seededRandom } from '#test/support/seededRandom';
 

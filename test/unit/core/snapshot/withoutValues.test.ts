@@ -8,10 +8,10 @@ import type { InspectionProgress } from '#core/inspection/inspect';
 import { measureSpace } from '#core/inspection/measureSpace';
 import { searchValues } from '#core/inspection/searchValues';
 import { compareKeyspaces } from '#core/keyspace/compareKeyspaces';
-import { openWriteAheadLog } from '#core/snapshot/openWriteAheadLog';
-import type { WriteAheadLog } from '#core/snapshot/writeAheadLog';
+import { openWriteAheadLog } from '#core/wal/openWriteAheadLog';
+import type { WriteAheadLog } from '#core/wal/writeAheadLog';
 import { temporaryFolder } from '#test/support/temporaryFolder';
-import { guardedPut, LogWriter } from './logWriter';
+import { guardedPut, LogWriter } from '../wal/logWriter';
 
 /** At this revision, no file has the value of `/a`, because it was written before the log begins. */
 const revision = 81n;

@@ -18,8 +18,8 @@ import { parseEncryptionConfiguration } from '#core/encryption/parseEncryptionCo
 import { findLeftovers } from '#core/inspection/findLeftovers';
 import { measureSpace } from '#core/inspection/measureSpace';
 import { storedVersions } from '#core/inspection/storedVersions';
+import type { RestorationCheck } from '#core/restoration/checkRestored';
 import type { SnapshotDescription } from '#core/snapshot/snapshotDescription';
-import type { RestorationCheck } from '#core/writes/checkRestored';
 import { deletedKey, searchedSource, viewOfDeleted } from '#test/support/deletedKeys';
 import { MemoryReader } from '#test/support/memoryReader';
 import { changed, type Subject } from './subject';

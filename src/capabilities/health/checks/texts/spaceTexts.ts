@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
+import { pathText } from '#core/formats/json';
 import type { CheckMeasures } from '#core/health/healthReport';
 import type { SpaceCauses, SpaceUse } from '#core/health/spaceUses';
-import { pathText } from '#core/kubernetes/json';
 import { clearStatusCommand } from '#core/kubernetes/kubectlCommands';
 import { patient } from '#report/etcdctlCommand';
 import { atLimitAdvice } from '#report/foundObjects';

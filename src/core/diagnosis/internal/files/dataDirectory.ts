@@ -9,12 +9,12 @@ import { crc32cOf } from '../../../base/checksums';
 import { hasCode, throwUnless } from '../../../base/errors';
 import { type OpenFile, openRegularFile, readRegularFile } from '../../../base/regularFile';
 import { minorNumberOf } from '../../../base/version';
-import { readWireFields, WireReader } from '../../../kubernetes/wireReader';
+import { readWireFields, WireReader } from '../../../protobuf/wireReader';
 import { listLogSegments } from '../../../snapshot/logFiles';
-import { logJobs } from '../../../snapshot/logJobs';
 import { describeSnapshot, readWhileEtcdWrites } from '../../../snapshot/openSnapshot';
 import { type JobOptions, runJobOf } from '../../../snapshot/runJob';
 import { findDatabaseRelease } from '../../../snapshot/snapshotDescription';
+import { logJobs } from '../../../wal/logJobs';
 import type { DataDirectory, DirectoryProblem } from '../../memberDirectory';
 
 /** Bytes. A snap file has the members, and the keys of the v2 API. */

@@ -4,7 +4,7 @@
  */
 
 import { isRecord } from '../../../base/collections';
-import { textAt, tryParseJson } from '../../../kubernetes/json';
+import { textAt, tryParseJson } from '../../../formats/json';
 
 export interface LogLine {
   /** The host or the container that a wrapper names; empty if none does. */

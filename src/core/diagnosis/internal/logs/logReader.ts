@@ -1,6 +1,6 @@
 /** Divides the lines of a file among the processes that wrote them. */
 
-import { withoutUrlCredentials } from '../../../kubernetes/secretText';
+import { withoutUrlCredentials } from '../../../secrets/secretText';
 import { findArea, readOwnFrame } from '../../codeAreas';
 import { hour, maxTime } from '../../evidence';
 import { type MemberRun, maxExcerptLines, newRun } from '../../memberRun';

@@ -2,7 +2,7 @@
 
 import { isIPv4 } from 'node:net';
 import { presentItems } from '../../../base/collections';
-import { textAt } from '../../../kubernetes/json';
+import { textAt } from '../../../formats/json';
 import { manifestsFolder } from '../../../nodes/kubeadmLayout';
 import type { NodeCertificate } from '../../../nodes/nodeProfile';
 import { currentRun } from '../../diagnosedCluster';

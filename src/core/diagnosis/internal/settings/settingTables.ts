@@ -1,7 +1,7 @@
 /** Which flags, keys and feature gates a release of etcd has. */
 
 import { groupBy } from '../../../base/collections';
-import { nearestName } from '../../../kubernetes/nearestName';
+import { nearestName } from '../../../formats/nearestName';
 import { flagRows, gateRows, keyRows } from './etcdSettings.generated';
 
 export interface Release {

@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../../base/collections';
 import type { KeyValue } from '../../../base/keyValue';
-import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
+import { isEncryptedAtRest } from '../../../values/atRestLabel';
 import { otherEntriesName, type ProviderCount, type UnreadableReason, unreadableEvidence } from '../../auditReport';
 import { provenPlaintext } from '../../decryptAtRest';
 import { type Candidate, candidatesFor, type ResourceKeys } from '../../keyCandidates';

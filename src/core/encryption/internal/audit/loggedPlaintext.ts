@@ -1,5 +1,5 @@
-import { hasPrefixAt, isReadableAtRest } from '../../../kubernetes/atRestLabel';
-import { readLoggedPuts } from '../../../snapshot/loggedPuts';
+import { hasPrefixAt, isReadableAtRest } from '../../../values/atRestLabel';
+import { readLoggedPuts } from '../../../wal/loggedPuts';
 
 /** Plaintext in a copy of a member's write-ahead log. etcd keeps it there until newer writes replace its files. */
 export interface LoggedPlaintext {

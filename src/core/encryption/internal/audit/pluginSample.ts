@@ -1,7 +1,7 @@
 import { bytesFromText, latin1FromBytes } from '../../../base/bytes';
 import { hasCode } from '../../../base/errors';
 import type { KeyValue } from '../../../base/keyValue';
-import { hasPrefixAt } from '../../../kubernetes/atRestLabel';
+import { hasPrefixAt } from '../../../values/atRestLabel';
 import type { EncryptionConfiguration, ResourceKey } from '../../encryptionConfiguration';
 import { candidatesFor, type KmsCandidate, keysOfResource } from '../../keyCandidates';
 import type { KmsDecrypt } from '../../kmsDecrypt';

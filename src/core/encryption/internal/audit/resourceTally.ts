@@ -1,11 +1,11 @@
 import { emptyBytes, startsWithBytes } from '../../../base/bytes';
 import { BoundedMap, getOrCreate } from '../../../base/collections';
 import type { KeyValue } from '../../../base/keyValue';
-import { isEncryptedAtRest, isReadableAtRest, looksLikeStoredObject } from '../../../kubernetes/atRestLabel';
-import { corruptedAt, looksCutOff } from '../../../kubernetes/corruptedValue';
-import { decodeValue } from '../../../kubernetes/decodeValue';
-import { textAt } from '../../../kubernetes/json';
+import { textAt } from '../../../formats/json';
 import { isResourceName } from '../../../kubernetes/registryObjects';
+import { isEncryptedAtRest, isReadableAtRest, looksLikeStoredObject } from '../../../values/atRestLabel';
+import { corruptedAt, looksCutOff } from '../../../values/corruptedValue';
+import { decodeValue } from '../../../values/decodeValue';
 import {
   type AtRestProvider,
   type AuditedObject,

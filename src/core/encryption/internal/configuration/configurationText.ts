@@ -1,7 +1,7 @@
 /** Parses YAML and JSON with the syntax that an API server accepts, which is that of go-yaml v2 and of Go's JSON. */
 import type { Document } from 'yaml';
 import { readYamlDocuments, YamlNestingError } from '../../../base/yamlDocuments';
-import { tryParseJson } from '../../../kubernetes/json';
+import { tryParseJson } from '../../../formats/json';
 import { type ConfigurationNode, ConfigurationProblems, maxNesting, NodeReader } from './configurationNode';
 
 /** A machine configuration of Talos can contain whole manifests. */

@@ -3,8 +3,8 @@
  */
 
 import { concatBytes, emptyBytes, textFromBytes } from '../../../base/bytes';
-import { ProblemError, problemOf } from '../../../kubernetes/decodingProblem';
-import { WireReader, wireType } from '../../../kubernetes/wireReader';
+import { ProblemError, problemOf } from '../../../base/decodingProblem';
+import { WireReader, wireType } from '../../../protobuf/wireReader';
 import type {
   EncryptedObject,
   EnvelopePart,

@@ -4,7 +4,7 @@
  */
 
 import { sumOf } from '../../../base/collections';
-import type { UnavailableApi } from '../../../kubernetes/apiServices';
+import type { UnavailableApi } from '../../apiServices';
 import type { CheckLimit, CheckStatus, Evaluation } from '../../checkResult';
 import type { Fact } from '../../fact';
 import { grade, isProblemStatus } from '../../gradeStatus';

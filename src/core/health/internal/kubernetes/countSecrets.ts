@@ -5,7 +5,7 @@ import { throwUnless } from '../../../base/errors';
 import type { KeyValue } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { walkValues } from '../../../keyspace/walkValues';
-import { isReadableAtRest } from '../../../kubernetes/atRestLabel';
+import { isReadableAtRest } from '../../../values/atRestLabel';
 import { knownFact, settleAsFact } from '../../fact';
 import type { HealthFacts } from '../../healthFacts';
 

@@ -3,11 +3,11 @@
 import { bytesFromText } from '../../../base/bytes';
 import { yieldIfDue } from '../../../base/eventLoop';
 import type { CallOptions } from '../../../base/keyValue';
+import { type JsonValue, listAt, objectAt, objectsAt, textAt } from '../../../formats/json';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { readKey } from '../../../keyspace/readKey';
 import { walkValues } from '../../../keyspace/walkValues';
-import { decodeValue } from '../../../kubernetes/decodeValue';
-import { type JsonValue, listAt, objectAt, objectsAt, textAt } from '../../../kubernetes/json';
+import { decodeValue } from '../../../values/decodeValue';
 
 /** All texts are from the cluster. */
 export interface DeadWebhook {

@@ -6,14 +6,14 @@
 import { bytesFromText, emptyBytes, equalBytes } from '../../../base/bytes';
 import { prefixRange } from '../../../base/keyRange';
 import type { RangeRequest } from '../../../base/keyValue';
+import { timeAt } from '../../../formats/json';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { keyText } from '../../../keyspace/keyText';
 import { listLevel } from '../../../keyspace/listLevel';
-import { unavailableApis } from '../../../kubernetes/apiServices';
-import { decodeValue } from '../../../kubernetes/decodeValue';
-import { timeAt } from '../../../kubernetes/json';
 import { largestField } from '../../../kubernetes/largestField';
 import { registryPrefixes } from '../../../kubernetes/registryPath';
+import { decodeValue } from '../../../values/decodeValue';
+import { unavailableApis } from '../../apiServices';
 import type { Deadline } from '../../deadline';
 import { type Fact, settleAsFact } from '../../fact';
 import type { HealthFacts, LargeObject, ResourceFacts, ValueSizeFacts } from '../../healthFacts';

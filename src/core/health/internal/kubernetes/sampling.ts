@@ -5,7 +5,7 @@ import { hasCode, throwUnless } from '../../../base/errors';
 import { type KeyRange, prefixRange } from '../../../base/keyRange';
 import type { KeyValue } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
-import { isReadableAtRest } from '../../../kubernetes/atRestLabel';
+import { isReadableAtRest } from '../../../values/atRestLabel';
 import type { KubernetesFacts, LargeObject, ResourceFacts } from '../../healthFacts';
 import { walkSecrets } from './countSecrets';
 import { estimateBytes } from './estimateBytes';

@@ -1,7 +1,7 @@
 /** Examines what the peers of a member and other clients depend on, but this connection does not use. */
 
 import type { HttpAnswer } from '../../../etcd/memberStatus';
-import { listAt, tryParseJson } from '../../../kubernetes/json';
+import { listAt, tryParseJson } from '../../../formats/json';
 import type { DeadlineOptions } from '../../deadline';
 import { settleAsFact } from '../../fact';
 import type { GatewayState, MemberFacts } from '../../healthFacts';

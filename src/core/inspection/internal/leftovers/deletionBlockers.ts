@@ -3,11 +3,11 @@
 import { bytesFromText, equalBytes } from '../../../base/bytes';
 import { prefixRange } from '../../../base/keyRange';
 import type { CallOptions } from '../../../base/keyValue';
+import { listAt, textAt } from '../../../formats/json';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { readKey } from '../../../keyspace/readKey';
-import { decodeValue } from '../../../kubernetes/decodeValue';
-import { listAt, textAt } from '../../../kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../../kubernetes/registryPath';
+import { decodeValue } from '../../../values/decodeValue';
 import type { Leftover } from '../../leftoverReport';
 
 const maxObjects = 5;

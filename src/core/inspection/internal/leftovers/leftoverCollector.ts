@@ -2,7 +2,7 @@ import { emptyBytes, latin1FromBytes, textFromBytes } from '../../../base/bytes'
 import { BoundedMap, getOrCreate } from '../../../base/collections';
 import { yieldIfDue } from '../../../base/eventLoop';
 import type { ProviderCheck } from '../../../encryption/keyCandidates';
-import { timeAt } from '../../../kubernetes/json';
+import { timeAt } from '../../../formats/json';
 import { isBuiltInGroup } from '../../../kubernetes/manifests';
 import { groupOfApiVersion } from '../../../kubernetes/objectKinds';
 import { internalRecords, isResourceName, type ObjectKey, objectOfKey } from '../../../kubernetes/registryObjects';

@@ -2,13 +2,6 @@
 
 import { hexDigit } from '../../../base/bytes';
 import type { KeyValue } from '../../../base/keyValue';
-import { nearRequestLimit } from '../../../health/thresholds';
-import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
-import { decompressObject } from '../../../kubernetes/compressedStorage';
-import { isNonKubernetesValue, isUndecodable } from '../../../kubernetes/corruptedValue';
-import type { DecodedValue } from '../../../kubernetes/decodedValue';
-import { decodePartly } from '../../../kubernetes/decodeValue';
-import { FieldSelection, selectFields } from '../../../kubernetes/fieldSelection';
 import {
   childOf,
   isJsonObject,
@@ -20,9 +13,16 @@ import {
   pathText,
   textAt,
   timeAt,
-} from '../../../kubernetes/json';
+} from '../../../formats/json';
+import { nearRequestLimit } from '../../../health/thresholds';
+import type { DecodedValue } from '../../../kubernetes/decodedValue';
+import { FieldSelection, selectFields } from '../../../kubernetes/fieldSelection';
 import { largestField } from '../../../kubernetes/largestField';
 import { addressesOfService } from '../../../kubernetes/serviceAddresses';
+import { isEncryptedAtRest } from '../../../values/atRestLabel';
+import { decompressObject } from '../../../values/compressedStorage';
+import { isNonKubernetesValue, isUndecodable } from '../../../values/corruptedValue';
+import { decodePartly } from '../../../values/decodeValue';
 import type { ValueTask } from '../../valueTask';
 import type { ValueSummary } from '../inspectSummaries';
 

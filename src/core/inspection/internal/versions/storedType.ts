@@ -1,5 +1,5 @@
-import { decodeValue } from '../../../kubernetes/decodeValue';
 import { hasEnvelope, readEnvelope } from '../../../kubernetes/objectEnvelope';
+import { decodeValue } from '../../../values/decodeValue';
 
 /** What a stored object says about itself. */
 export interface StoredType {

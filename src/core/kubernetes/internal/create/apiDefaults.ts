@@ -6,7 +6,7 @@
  * gates are omitted.
  */
 
-import { isJsonObject, type JsonObject, type JsonValue, objectAt } from '../../json';
+import { isJsonObject, type JsonObject, type JsonValue, objectAt } from '../../../formats/json';
 import type { FieldType, MessageType } from '../../schema';
 import { fieldsByName } from '../encode/readObject';
 import { isZero, zeroOf } from '../protobuf/goTime';

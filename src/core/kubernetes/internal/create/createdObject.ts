@@ -5,7 +5,7 @@
  * pkg/registry.
  */
 
-import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../../json';
+import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../../../formats/json';
 import type { ObjectPlace } from '../../objectKinds';
 import type { MessageType } from '../../schema';
 import { withDefaults } from './apiDefaults';

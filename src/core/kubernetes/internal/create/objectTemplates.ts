@@ -6,7 +6,7 @@
  * something.
  */
 
-import type { JsonObject } from '../../json';
+import type { JsonObject } from '../../../formats/json';
 
 interface ObjectTemplate {
   /**

@@ -1,9 +1,9 @@
 /** Checks the identity of an object: apiVersion and kind are required, and name and namespace must match its key. */
 
-import type { JsonObject } from '../../json';
+import type { JsonObject } from '../../../formats/json';
+import type { ProblemList } from '../../../formats/problemList';
+import { entryOf, isNull, type MapNode, type TextEntry, type TextRange } from '../../../formats/textNode';
 import type { ObjectPlace } from '../../objectKinds';
-import { entryOf, isNull, type MapNode, type TextEntry, type TextRange } from '../../textNode';
-import type { ProblemList } from './problemList';
 
 export interface TypeMeta {
   readonly apiVersion: string;

@@ -3,12 +3,12 @@
  * pointers even if they are zero, maps sorted by key, and the numbers of a list one by one.
  */
 
-import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt } from '../../json';
+import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt } from '../../../formats/json';
+import { writeCompactJson } from '../../../formats/jsonText';
+import { ByteWriter } from '../../../protobuf/byteWriter';
+import { wireType } from '../../../protobuf/wireReader';
 import { parseDuration } from '../../parseDuration';
 import type { FieldType, MessageType } from '../../schema';
-import { wireType } from '../../wireReader';
-import { ByteWriter } from './byteWriter';
-import { writeCompactJson } from './jsonText';
 import { parseInstant } from './readTime';
 
 /** @param object in the form that `decodeMessage` returns. Fields that are absent or null have their zero value. */

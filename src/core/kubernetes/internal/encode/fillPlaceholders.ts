@@ -1,7 +1,7 @@
-import { childOf, type JsonValue } from '../../json';
+import { childOf, type JsonValue } from '../../../formats/json';
+import type { ProblemList } from '../../../formats/problemList';
+import type { TextNode } from '../../../formats/textNode';
 import { createPlaceholder, hasPlaceholder } from '../../placeholders';
-import type { TextNode } from '../../textNode';
-import type { ProblemList } from './problemList';
 
 /**
  * Returns a parsed text with the stored values in place of their placeholders. Adds a problem for each placeholder that

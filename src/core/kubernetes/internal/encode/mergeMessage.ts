@@ -6,10 +6,12 @@
 
 import { joinBytes } from '../../../base/bytes';
 import { getOrCreate } from '../../../base/collections';
-import { equalJson, type JsonObject, type JsonValue, listAt, objectAt } from '../../json';
+import { equalJson, type JsonObject, type JsonValue, listAt, objectAt } from '../../../formats/json';
+import { editJsonText } from '../../../formats/jsonText';
+import { matchElements } from '../../../formats/matchElements';
+import { ByteWriter, readSpans, type WireSpan } from '../../../protobuf/byteWriter';
+import { wireType } from '../../../protobuf/wireReader';
 import type { FieldType, MessageType } from '../../schema';
-import { wireType } from '../../wireReader';
-import { ByteWriter, readSpans, type WireSpan } from './byteWriter';
 import {
   compareBytewise,
   encodeContent,
@@ -19,8 +21,6 @@ import {
   fieldValue,
   messageFields,
 } from './encodeMessage';
-import { editJsonText } from './jsonText';
-import { matchElements } from './matchElements';
 
 /** The new bytes of each occurrence of a field, including new elements that follow it. */
 type Replacement = ReadonlyMap<WireSpan, ByteWriter>;

@@ -5,14 +5,14 @@
 
 import { getOrCreate } from '../../../base/collections';
 import { exact } from '../../../base/plainScalar';
-import type { EditProblemCode, ExpectedType } from '../../editError';
-import { childOf, type JsonObject, type JsonValue, setProperty } from '../../json';
-import { nearestName } from '../../nearestName';
+import type { EditProblemCode, ExpectedType } from '../../../formats/editError';
+import { childOf, type JsonObject, type JsonValue, setProperty } from '../../../formats/json';
+import { nearestName } from '../../../formats/nearestName';
+import type { ProblemList } from '../../../formats/problemList';
+import { isNull, type MapNode, type TextNode, valueOfTextNode } from '../../../formats/textNode';
 import { canonicalQuantity } from '../../quantity';
 import type { FieldType, MessageType } from '../../schema';
-import { isNull, type MapNode, type TextNode, valueOfTextNode } from '../../textNode';
 import { emptyList, isZero, onlyField, printAbsent, zeroOf } from '../protobuf/goTime';
-import type { ProblemList } from './problemList';
 import { canonicalDuration, canonicalMicroTime, canonicalTime } from './readTime';
 
 type MutableObject = Record<string, JsonValue>;

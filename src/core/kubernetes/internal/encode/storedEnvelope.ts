@@ -1,14 +1,14 @@
 import { bytesFromText, concatBytes } from '../../../base/bytes';
-import { isJsonObject, type JsonObject, type JsonValue } from '../../json';
+import { sortedKeys, topLevelKeys } from '../../../formats/fieldOrder';
+import { isJsonObject, type JsonObject, type JsonValue } from '../../../formats/json';
+import { editJsonText } from '../../../formats/jsonText';
+import type { ProblemList } from '../../../formats/problemList';
+import type { MapNode, TextNode } from '../../../formats/textNode';
+import { writeYaml } from '../../../formats/writeYaml';
+import { ByteWriter, readSpans } from '../../../protobuf/byteWriter';
+import { wireType } from '../../../protobuf/wireReader';
 import { type FieldType, findKind, findMessage, type MessageType } from '../../schema';
-import type { MapNode, TextNode } from '../../textNode';
-import { wireType } from '../../wireReader';
-import { writeYaml } from '../../writeYaml';
-import { sortedKeys, topLevelKeys } from '../render/fieldOrder';
-import { ByteWriter, readSpans } from './byteWriter';
 import type { TypeMeta } from './checkIdentity';
-import { editJsonText } from './jsonText';
-import type { ProblemList } from './problemList';
 import { readObject, typeMetaNames } from './readObject';
 
 const magic = bytesFromText('k8s\0');

@@ -1,9 +1,9 @@
 /** Removes what Kubernetes filled into the fields of single kinds, and what refers to objects that no longer exist. */
 
 import { presentItems } from '../../../base/collections';
-import { type JsonObject, type JsonValue, objectAt, objectsAt } from '../../json';
+import { type JsonObject, type JsonValue, objectAt, objectsAt } from '../../../formats/json';
+import { yamlText } from '../../../formats/yamlScalar';
 import { filterFields, withField, withoutFields } from '../../objectCopies';
-import { yamlText } from '../render/yamlScalar';
 
 export interface CleanedObject {
   readonly object: JsonObject;

@@ -4,7 +4,7 @@
  * defaults.go.
  */
 
-import { type JsonObject, objectAt, objectsAt } from '../../json';
+import { type JsonObject, objectAt, objectsAt } from '../../../formats/json';
 import { withField, withoutFields } from '../../objectCopies';
 
 /** Fields that v1beta1 has once for all versions, and v1 for each. */

@@ -1,5 +1,5 @@
-import { ProblemError } from '../../decodingProblem';
-import type { JsonValue } from '../../json';
+import { ProblemError } from '../../../base/decodingProblem';
+import type { JsonValue } from '../../../formats/json';
 import type { FieldType, MessageType } from '../../schema';
 
 /** Seconds from 1970 to Go's zero time, the first instant of year 1. A zero time is printed as null. */

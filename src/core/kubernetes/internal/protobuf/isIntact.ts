@@ -4,11 +4,11 @@
  */
 
 import { latin1FromBytes } from '../../../base/bytes';
-import { maxNesting } from '../../decodingProblem';
+import { maxNesting } from '../../../base/decodingProblem';
+import { wireType } from '../../../protobuf/wireReader';
+import { maxMessages } from '../../decodeMessage';
 import { canonicalQuantity } from '../../quantity';
 import type { DecodingCheck, FieldType, MessageType } from '../../schema';
-import { wireType } from '../../wireReader';
-import { maxMessages } from './decodeMessage';
 
 /** Well below the limit of the decoder. */
 const maxDepth = maxNesting / 2;

@@ -1,6 +1,6 @@
 /** Explains the fields that Kubernetes stores in a packed form, in the comments of a document. */
 
-import { type JsonValue, textAt } from '../../json';
+import { type JsonValue, textAt } from '../../../formats/json';
 
 const maxListed = 2000;
 const itemsInLine = 8;

@@ -3,7 +3,7 @@
  * Kubernetes 1.34.
  */
 
-import { type JsonObject, type JsonValue, numberAt, objectAt, objectsAt, textAt } from '../../json';
+import { type JsonObject, type JsonValue, numberAt, objectAt, objectsAt, textAt } from '../../../formats/json';
 import { noneCell } from '../../tableLayout';
 
 const maxMetrics = 2;

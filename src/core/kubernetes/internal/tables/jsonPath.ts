@@ -3,7 +3,7 @@
  * dialect, which has no `$`, escapes dots with a backslash, and takes names with hyphens and slashes.
  */
 
-import { childOf, type JsonValue, listAt, tryParseJson } from '../../json';
+import { childOf, type JsonValue, listAt, tryParseJson } from '../../../formats/json';
 
 type Selector = (value: JsonValue) => readonly JsonValue[];
 

@@ -11,7 +11,7 @@ import {
   objectsAt,
   textAt,
   timeAt,
-} from '../../json';
+} from '../../../formats/json';
 import type { Cell } from '../../tableCells';
 import {
   commonFields,

@@ -1,6 +1,6 @@
 /** Selectors as kubectl prints them. Source: k8s.io/apimachinery, pkg/labels. */
 
-import { type JsonObject, listAt, objectAt, objectsAt, textAt } from '../../json';
+import { type JsonObject, listAt, objectAt, objectsAt, textAt } from '../../../formats/json';
 import { noneCell } from '../../tableLayout';
 
 /** Returns `app=web,tier=db`. */

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt, setProperty } from '../../json';
+import { isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt, setProperty } from '../../../formats/json';
 import { withoutFields } from '../../objectCopies';
 import { canonicalQuantity } from '../../quantity';
 import type { FieldType, MessageType } from '../../schema';

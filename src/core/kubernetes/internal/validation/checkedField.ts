@@ -1,4 +1,11 @@
-import { childOf, equalJson, type FieldPath, isJsonObject, type JsonObject, type JsonValue } from '../../json';
+import {
+  childOf,
+  equalJson,
+  type FieldPath,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+} from '../../../formats/json';
 import type { Refusal, RefusalCode, RefusalFacts, Unchecked, UncheckedReason } from '../../refusal';
 
 export type ResultType = 'bool' | 'string' | 'map' | 'list';

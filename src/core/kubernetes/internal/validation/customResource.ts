@@ -13,7 +13,7 @@ import {
   objectAt,
   objectsAt,
   setProperty,
-} from '../../json';
+} from '../../../formats/json';
 import { type StringFormatName, stringFormats } from '../../stringFormats';
 import { type Field, newFindings } from './checkedField';
 import { goPattern } from './goPattern';

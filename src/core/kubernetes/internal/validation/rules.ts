@@ -3,7 +3,7 @@
  * field is set.
  */
 
-import { equalJson, isJsonObject, type JsonValue, pathText } from '../../json';
+import { equalJson, isJsonObject, type JsonValue, pathText } from '../../../formats/json';
 import { quantityNumber } from '../../quantity';
 import { type StringFormatName, stringFormats } from '../../stringFormats';
 import type { Field } from './checkedField';

@@ -1,8 +1,8 @@
-import { equalJson, type JsonObject, pathText } from '../../json';
+import { withTimeLimit } from '../../../base/textPattern';
+import { equalJson, type JsonObject, pathText } from '../../../formats/json';
 import { withoutFields } from '../../objectCopies';
 import type { Refusal, Validation } from '../../refusal';
 import { findKind } from '../../schema';
-import { withTimeLimit } from '../search/textPattern';
 import { asDecoded } from './asDecoded';
 import { Field, type Finding, type Findings, maxFindings, newFindings } from './checkedField';
 import { checkAgainstSchema, checkScale, definedVersion, withSchemaDefaults } from './customResource';

@@ -27,7 +27,8 @@ export const threadMark = 'etcdscope.snapshotJobs';
  * itself.
  */
 function workerFile(): string {
-  return ['snapshot.js', 'snapshotWorker.js'].map(name => join(__dirname, name)).find(existsSync) ?? __filename;
+  const files = ['snapshot.js', '../../../rebuild/internal/snapshotWorker.js'];
+  return files.map(name => join(__dirname, name)).find(existsSync) ?? __filename;
 }
 
 /** Must be terminated with {@link end}, which also stops a running job. */

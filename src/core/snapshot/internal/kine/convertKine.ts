@@ -12,7 +12,7 @@ import type { KineOrigin } from '../../snapshotDescription';
 import { KeyTable } from '../keyIndex/keyTable';
 import type { BucketEntry } from '../pages/buckets';
 import { type JobFile, readUpTo } from '../pages/fileReads';
-import { leaseEntry, type WrittenRecord, writeSnapshot } from '../rebuild/writeSnapshot';
+import { leaseEntry, type WrittenRecord, writeSnapshot } from '../writing/writeSnapshot';
 import { countCommittedFrames } from './walFile';
 
 export interface KineFiles {

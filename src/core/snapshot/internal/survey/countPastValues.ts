@@ -1,5 +1,5 @@
 import { PastKeys } from '../../../keyspace/pastValues';
-import { hasPrefixAt, isReadableAtRest } from '../../../kubernetes/atRestLabel';
+import { hasPrefixAt, isReadableAtRest } from '../../../values/atRestLabel';
 import { emptyRecord, isDeletion, isRevision, readRecord, revisionBytes } from '../keyIndex/storedRecord';
 import type { ElementVisitor } from '../pages/boltPage';
 import { walkOfFile } from '../pages/buckets';

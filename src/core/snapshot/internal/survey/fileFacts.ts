@@ -5,7 +5,7 @@
  */
 
 import { hexFromBytes, textFromBytes } from '../../../base/bytes';
-import { tryParseJson } from '../../../kubernetes/json';
+import { tryParseJson } from '../../../formats/json';
 import type { SnapshotAlarm, SnapshotFacts, SnapshotLease, SnapshotMember } from '../../snapshotDescription';
 import { revisionIn } from '../keyIndex/buildKeyIndex';
 import type { BucketEntry } from '../pages/buckets';

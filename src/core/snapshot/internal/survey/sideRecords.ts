@@ -5,7 +5,7 @@
 
 import { equalBytes, textFromBytes } from '../../../base/bytes';
 import { isRecord } from '../../../base/collections';
-import { tryParseJson } from '../../../kubernetes/json';
+import { tryParseJson } from '../../../formats/json';
 import { isRevision } from '../keyIndex/storedRecord';
 import type { BucketEntry } from '../pages/buckets';
 import { protobufFields, SmallMessage } from '../smallMessages';

@@ -2,7 +2,7 @@ import { isRecord } from '#core/base/collections';
 import type { Disposable } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 import { anyText, list, optional, record, type Shape } from '#core/base/shape';
-import type { ConnectionConfiguration, LogSources } from '#report/connectionConfiguration';
+import type { ConnectionConfiguration, LogSources } from '#core/connections/connectionConfiguration';
 import type { EditorStorage, Stored } from '../../editorStorage';
 
 /** How to decrypt values that are encrypted at rest. Only the path of a configuration is stored, never its keys. */

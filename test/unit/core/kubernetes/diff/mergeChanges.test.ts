@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { fieldAt, type JsonObject, type JsonValue } from '#core/kubernetes/json';
+import { fieldAt, type JsonObject, type JsonValue } from '#core/formats/json';
 import { mergeChanges } from '#core/kubernetes/mergeChanges';
 
 const named = (...names: string[]) => names.map(name => ({ name }));

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
 import { type WriteOrigin, writeOrigin } from '#core/kubernetes/writeOrigin';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedEvents } from '#test/support/kubernetesA';
 
 const key = bytesFromText('/registry/lab.example.com/widgets/shop/first');

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { reviewWrites } from '#capabilities/values/shared/reviewWrites';
 import { bytesFromText } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { isEditError } from '#core/kubernetes/editError';
+import { isEditError } from '#core/formats/editError';
+import type { JsonObject } from '#core/formats/json';
+import { ObjectText } from '#core/formats/objectText';
+import { encodeNew } from '#core/kubernetes/encodeEdit';
 import { shapeOfKind } from '#core/kubernetes/fieldShapes';
-import { encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
-import { findReferences, locateFields } from '#core/kubernetes/internal/references/findReferences';
-import type { JsonObject } from '#core/kubernetes/json';
-import { ObjectText } from '#core/kubernetes/objectText';
+import { findReferences, locateFields } from '#core/kubernetes/findReferences';
 import { cursorAt, namedObjectsAt, proposalsAt, shapeAtCursor } from '#core/kubernetes/proposals';
 import { quickFixesAt } from '#core/kubernetes/quickFixes';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
 import { findUnallocatedFields } from '#core/kubernetes/unallocatedFields';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 
 const key = bytesFromText('/registry/pods/shop/a');

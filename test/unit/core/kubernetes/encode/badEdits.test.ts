@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '#core/base/bytes';
 import { hasCode } from '#core/base/errors';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { type EditProblem, isEditError } from '#core/kubernetes/editError';
-import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { type EditProblem, isEditError } from '#core/formats/editError';
+import { encodeEdit, encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderYaml } from '#core/kubernetes/renderValue';
+import { decodeValue } from '#core/values/decodeValue';
 
 const key = bytesFromText('/registry/deployments/shop/web');
 

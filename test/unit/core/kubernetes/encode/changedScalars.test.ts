@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { emptyBytes } from '#core/base/bytes';
+import { isJsonObject, type JsonObject } from '#core/formats/json';
+import { writeCompactJson } from '#core/formats/jsonText';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeEdit } from '#core/kubernetes/internal/encode/encodeEdit';
-import { writeCompactJson } from '#core/kubernetes/internal/encode/jsonText';
+import { encodeEdit } from '#core/kubernetes/encodeEdit';
 import { isZero } from '#core/kubernetes/internal/protobuf/goTime';
-import { isJsonObject, type JsonObject } from '#core/kubernetes/json';
 import { renderYaml } from '#core/kubernetes/renderValue';
 import { type FieldType, findKind, type MessageType } from '#core/kubernetes/schema';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 import { kubernetesTestData, newestTestData } from '#test/support/kubernetesTestData';
 import { seededRandom } from '#test/support/seededRandom';

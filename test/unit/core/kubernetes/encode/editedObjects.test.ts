@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, concatBytes, emptyBytes, indexOfBytes } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { readSpans } from '#core/kubernetes/internal/encode/byteWriter';
-import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
-import type { JsonObject, JsonValue } from '#core/kubernetes/json';
+import type { JsonObject, JsonValue } from '#core/formats/json';
+import { writeYaml } from '#core/formats/writeYaml';
+import { encodeEdit, encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderYaml } from '#core/kubernetes/renderValue';
-import { writeYaml } from '#core/kubernetes/writeYaml';
+import { readSpans } from '#core/protobuf/byteWriter';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 import { type SeededRandom, seededRandom } from '#test/support/seededRandom';
 import { envelope, field, varintField } from './wireTree';

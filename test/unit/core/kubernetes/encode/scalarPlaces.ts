@@ -1,7 +1,7 @@
 /** Where an object has plain values, found along the schema, and the field numbers that lead to each on the wire. */
 
+import { isJsonObject, type JsonObject, type JsonValue } from '#core/formats/json';
 import { fieldsByName } from '#core/kubernetes/internal/encode/readObject';
-import { isJsonObject, type JsonObject, type JsonValue } from '#core/kubernetes/json';
 import type { FieldType, MessageType } from '#core/kubernetes/schema';
 
 export interface ScalarPlace {

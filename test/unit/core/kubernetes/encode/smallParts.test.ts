@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readPlainScalar } from '#core/base/plainScalar';
-import { matchElements } from '#core/kubernetes/internal/encode/matchElements';
+import { matchElements } from '#core/formats/matchElements';
+import { nearestName } from '#core/formats/nearestName';
 import { canonicalDuration, canonicalMicroTime, canonicalTime } from '#core/kubernetes/internal/encode/readTime';
-import { nearestName } from '#core/kubernetes/nearestName';
 import { parseDuration } from '#core/kubernetes/parseDuration';
 
 describe('kubernetes encode: plain scalars', () => {

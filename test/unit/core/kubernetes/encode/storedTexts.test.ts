@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes, textFromBytes } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { isEditError } from '#core/kubernetes/editError';
-import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { isEditError } from '#core/formats/editError';
+import { encodeEdit, encodeNew } from '#core/kubernetes/encodeEdit';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { decodeValue } from '#core/values/decodeValue';
 
 describe('kubernetes encode: objects stored as text', () => {
   const widget =

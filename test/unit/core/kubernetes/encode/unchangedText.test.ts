@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { emptyBytes, textFromBytes } from '#core/base/bytes';
+import type { JsonObject } from '#core/formats/json';
+import { writeYaml } from '#core/formats/writeYaml';
 import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { encodeEdit, encodeNew } from '#core/kubernetes/internal/encode/encodeEdit';
+import { encodeEdit, encodeNew } from '#core/kubernetes/encodeEdit';
 import { encodeMessage } from '#core/kubernetes/internal/encode/encodeMessage';
-import type { JsonObject } from '#core/kubernetes/json';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
 import { findKind } from '#core/kubernetes/schema';
-import { writeYaml } from '#core/kubernetes/writeYaml';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 import { kubernetesTestData, newestTestData } from '#test/support/kubernetesTestData';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { bytesFromText, concatBytes } from '#core/base/bytes';
-import { readSpans, type WireSpan } from '#core/kubernetes/internal/encode/byteWriter';
 import type { MessageType } from '#core/kubernetes/schema';
+import { readSpans, type WireSpan } from '#core/protobuf/byteWriter';
 import type { SeededRandom } from '#test/support/seededRandom';
 
 /** A field of wire type 2. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { locateFields } from '#core/kubernetes/internal/references/findReferences';
+import { locateFields } from '#core/kubernetes/findReferences';
 import { type Reference, referencesOf } from '#core/kubernetes/references';
 import { maxReferenceTextLength, placeAt, referencesAt } from '#core/kubernetes/referencesInText';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '#core/kubernetes/renderValue';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 
 const pod = `apiVersion: v1

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import { isJsonObject } from '#core/kubernetes/json';
+import { isJsonObject } from '#core/formats/json';
 import { isKnownKind, kindOfResource, placesOfKind, pluralOfKind } from '#core/kubernetes/objectKinds';
 import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
 import { knownKinds } from '#core/kubernetes/schema';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 
 /**

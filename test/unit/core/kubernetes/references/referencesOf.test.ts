@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
-import { decodeValue } from '#core/kubernetes/decodeValue';
-import type { JsonValue } from '#core/kubernetes/json';
-import { pathText } from '#core/kubernetes/json';
+import type { JsonValue } from '#core/formats/json';
+import { pathText } from '#core/formats/json';
 import { type Reference, referencesOf } from '#core/kubernetes/references';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
+import { decodeValue } from '#core/values/decodeValue';
 import { storedKeys } from '#test/support/kubernetesA';
 
 const text = (key: Uint8Array) => Buffer.from(key).toString();

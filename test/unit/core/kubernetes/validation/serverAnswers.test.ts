@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { decodeValue } from '#core/kubernetes/decodeValue';
+import { isJsonObject, type JsonObject, objectAt } from '#core/formats/json';
 import { validateObject } from '#core/kubernetes/internal/validation/validateObject';
-import { isJsonObject, type JsonObject, objectAt } from '#core/kubernetes/json';
 import type { Refusal } from '#core/kubernetes/refusal';
+import { decodeValue } from '#core/values/decodeValue';
 import { refusalText } from '#report/refusalText';
 import { storedKeys } from '#test/support/kubernetesA';
 import {

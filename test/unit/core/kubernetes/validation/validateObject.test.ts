@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
+import type { JsonObject, JsonValue } from '#core/formats/json';
+import { pathText } from '#core/formats/json';
 import { fieldsByName } from '#core/kubernetes/internal/encode/readObject';
 import { fieldFacts, ruleTables, tableName } from '#core/kubernetes/internal/validation/messageRules';
 import { validateObject } from '#core/kubernetes/internal/validation/validateObject';
-import type { JsonObject, JsonValue } from '#core/kubernetes/json';
-import { pathText } from '#core/kubernetes/json';
 import type { Validation } from '#core/kubernetes/refusal';
 import { findKind, findMessage, knownKinds, type MessageType } from '#core/kubernetes/schema';
-import { validateInThread } from '#core/kubernetes/textThread';
+import { validateInThread } from '#core/values/textThread';
 import { answeredObjects, edited } from '#test/support/serverAnswers';
 
 const noLimit = 3_600_000;

@@ -2,7 +2,7 @@
 
 import { EvaluationError, Optional, type ParseResult } from '@marcbachmann/cel-js';
 import { getOrCreate } from '../../../../base/collections';
-import { childOf, isJsonObject, type JsonObject, type JsonValue } from '../../../json';
+import { childOf, isJsonObject, type JsonObject, type JsonValue } from '../../../../formats/json';
 import type { Field } from '../checkedField';
 import { innerSchema } from '../customResource';
 import { identityOf } from '../rules';

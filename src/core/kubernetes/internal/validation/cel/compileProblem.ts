@@ -1,7 +1,7 @@
 /** Finds errors that certainly prevent an expression from compiling in the API server. */
 
 import { type ASTNode, ParseError } from '@marcbachmann/cel-js';
-import type { JsonObject } from '../../../json';
+import type { JsonObject } from '../../../../formats/json';
 import type { RefusalFacts } from '../../../refusal';
 import type { ExpressionScope } from '../checkedField';
 import { innerSchema, resourceFields } from '../customResource';

@@ -3,7 +3,7 @@
  * Source: k8s.io/apiextensions-apiserver, pkg/apis/apiextensions/validation and pkg/apiserver/schema.
  */
 
-import { isJsonObject } from '../../../json';
+import { isJsonObject } from '../../../../formats/json';
 import type { Field, ResultType } from '../checkedField';
 import { checkAgainstSchema, schemaTypes } from '../customResource';
 import { expression } from '../expressionRules';

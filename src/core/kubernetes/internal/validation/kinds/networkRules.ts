@@ -4,7 +4,7 @@
  */
 
 import { BlockList } from 'node:net';
-import { equalJson } from '../../../json';
+import { equalJson } from '../../../../formats/json';
 import { stringFormats } from '../../../stringFormats';
 import type { Field } from '../checkedField';
 import {

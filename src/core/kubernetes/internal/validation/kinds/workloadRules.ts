@@ -1,6 +1,6 @@
 /** Controllers of Pods. Source: k8s.io/kubernetes, pkg/apis/{apps,batch,autoscaling,policy,core}/validation. */
 
-import { childOf } from '../../../json';
+import { childOf } from '../../../../formats/json';
 import type { Field } from '../checkedField';
 import {
   allowedIf,
