@@ -32,7 +32,16 @@ export function isInstallationStale() {
 /** No dependency of ours needs its install script, so none runs. */
 export async function installDependencies() {
   if (isInstallationStale()) {
-    await runToEnd(npm('ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'), { cwd: root });
+    // Within `npm install --global`, this command would inherit that option.
+    const options = [
+      '--global=false',
+      '--include=dev',
+      '--ignore-scripts',
+      '--no-audit',
+      '--no-fund',
+      '--loglevel=error',
+    ];
+    await runToEnd(npm('ci', ...options), { cwd: root });
   }
 }
 

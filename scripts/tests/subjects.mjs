@@ -115,6 +115,7 @@ const subjects = {
     also: [
       'activation',
       'displayLanguage',
+      'gitInstallation',
       'packaging',
       'releaseFiles',
       'scripts',
