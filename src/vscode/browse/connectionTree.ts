@@ -16,7 +16,6 @@ import type { LevelChild, LevelCursor } from '#core/keyspace/levelChild';
 import { canReadAny } from '#core/keyspace/readableKeyspace';
 import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { PageSource } from './levelPages';
-import { extendLevel, listAdjacentPage, listPage, rowsOfChildren, startAround, withDeletedRows } from './levelPages';
 import {
   bytesOfNode,
   type ConnectionNode,
@@ -182,6 +181,7 @@ export class ConnectionTree implements Disposable {
     }
     let fresh: LevelNode[] = [];
     const attempt = this.whileLoading(level, async () => {
+      const { extendLevel, listAdjacentPage, rowsOfChildren } = await import('./levelPages');
       const { children, revision, ...rest } = await listAdjacentPage(this.pageSource(), level, page);
       fresh = this.adopt(level, rowsOfChildren(level.parent, children, level.rows, this.delimiter, revision));
       extendLevel(level, page, fresh, rest, this.delimiter);
@@ -214,6 +214,7 @@ export class ConnectionTree implements Disposable {
   /** Returns the level below a row, with the page around a key instead of the rows that are loaded. */
   async levelAround(parent: ParentNode, key: Uint8Array): Promise<LoadedLevel> {
     const level = this.touch(parent);
+    const { startAround } = await import('./levelPages');
     level.start = await startAround(this.pageSource(), parent, key);
     level.rows = [];
     level.isStale = true;
@@ -338,6 +339,7 @@ export class ConnectionTree implements Disposable {
     level.isStale = false;
     level.hasChangedBeyond = false;
     try {
+      const { listPage, rowsOfChildren, withDeletedRows } = await import('./levelPages');
       const children: LevelChild[] = [];
       let next: LevelCursor | undefined;
       let revision = 0n;

@@ -55,7 +55,7 @@ const drawingTime = 200;
 async function preloadFirstRows(): Promise<void> {
   await sleep(drawingTime);
   await import('../shared/connections/openClusterConnection');
-  await import('./rows');
+  await Promise.all([import('./levelPages'), import('./rows')]);
 }
 
 const maxRevealAttempts = 4;

@@ -134,6 +134,7 @@ const loadedOnFirstUse = {
     'src/core/health/collectMembers',
     'src/core/health/clusterCondition',
   ],
+  'the listing of keys, which activation does not need': ['src/vscode/browse/levelPages'],
   'more than 100 KB that activation does not wait for': [
     'src/vscode/browse/rows',
     'src/vscode/shared/afterActivation',
