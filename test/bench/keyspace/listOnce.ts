@@ -1,5 +1,7 @@
 /** Runs in its own process: lists a level several times, and prints the median with the work that the server had. */
-import type { KeyspaceReader, RangeResult } from '#core/index';
+
+import type { RangeResult } from '#core/base/keyValue';
+import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { measureOnce, median, peakMegabytes, timed } from '#test/support/sideBySide';
 
 const repetitions = 3;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText } from '#core/base/bytes';
 import { isOutage } from '#core/base/errors';
-import type { EtcdStore } from '#core/index';
+import type { EtcdStore } from '#core/etcd/etcdStore';
 import type { Write } from './watchRecorder';
 
 /**

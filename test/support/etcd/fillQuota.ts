@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
-import { type EtcdStore, hasCode } from '#core/index';
+import type { EtcdStore } from '#core/etcd/etcdStore';
+import { hasCode } from '#core/index';
 import { seededRandom } from '../seededRandom';
 
 const valueBytes = 500_000;

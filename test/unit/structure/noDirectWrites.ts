@@ -3,7 +3,9 @@
 import type { ApplyContext } from '#capabilities/clusterChange';
 import type { ChangedCluster } from '#capabilities/keys/shared/changedCluster';
 import type { ClusterSource } from '#capabilities/source';
-import { applyChanges, type ChangePlan, type Plan, runPlan } from '#core/index';
+import { applyChanges, runPlan } from '#core/index';
+import type { Plan } from '#core/operations/plan';
+import type { ChangePlan } from '#core/writes/changePlan';
 import type { liveStore } from '#vscode/shared/connections/connectedSource';
 import type { Connections } from '#vscode/shared/connections/connection';
 
