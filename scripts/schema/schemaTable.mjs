@@ -40,7 +40,30 @@ export function makeSchemaTable(sources) {
       addPackage(table, apiPackage, folderOf);
     }
   }
+  removeUnusedMessages(table);
   return tableText(table);
+}
+
+/** Removes the messages that are part of no kind, such as those that only annotations contain as JSON. */
+function removeUnusedMessages(table) {
+  const used = new Set();
+  const use = (short, message) => {
+    if (message && !used.has(message)) {
+      used.add(message);
+      for (const { text } of message.fields.values()) {
+        const [, owner = short, name] = /(?:([\w.]+)\.)?(\w+)\??~?$/.exec(text);
+        use(owner, table.get(owner)?.messages.get(name));
+      }
+    }
+  };
+  for (const [short, { messages }] of table) {
+    for (const kind of [...messages.values()].filter(({ mark }) => mark === ' kind')) {
+      use(short, kind);
+    }
+  }
+  for (const entry of table.values()) {
+    entry.messages = new Map([...entry.messages].filter(([, message]) => used.has(message)));
+  }
 }
 
 function addPackage(table, { short, folder, proto }, folderOf) {

@@ -162,18 +162,6 @@ LocalSubjectAccessReview kind
 3 groups []string
 4 scopes *OptionalScopes
 5 metadata meta.v1.ObjectMeta?
-NamedClusterRole
-1 name string
-2 role ClusterRole
-NamedClusterRoleBinding
-1 name string
-2 roleBinding ClusterRoleBinding
-NamedRole
-1 name string
-2 role Role
-NamedRoleBinding
-1 name string
-2 roleBinding RoleBinding
 OptionalNames list
 1 items []string
 OptionalScopes list
@@ -435,11 +423,6 @@ DockerStrategyOptions
 GenericWebHookCause
 1 revision *SourceRevision?
 2 secret string?
-GenericWebHookEvent
-1 type string?
-2 git *GitInfo?
-3 env []core.v1.EnvVar?
-4 dockerStrategyOptions *DockerStrategyOptions?
 GitBuildSource
 1 uri string
 2 ref string?
@@ -447,15 +430,8 @@ GitBuildSource
 GitHubWebHookCause
 1 revision *SourceRevision?
 2 secret string?
-GitInfo
-1 . GitBuildSource
-2 . GitSourceRevision
-3 refs []GitRefInfo
 GitLabWebHookCause
 1 . CommonWebHookCause
-GitRefInfo
-1 . GitBuildSource
-2 . GitSourceRevision
 GitSourceRevision
 1 commit string?
 2 author SourceControlUser?
@@ -534,12 +510,6 @@ WebHookTrigger
 2 allowEnv bool?
 3 secretReference *SecretLocalReference?
 package openshift.api.image.v1 image.openshift.io/v1
-DockerImageReference
-1 registry string
-2 namespace string
-3 name string
-4 tag string
-5 iD string
 Image kind
 1 metadata meta.v1.ObjectMeta?
 2 dockerImageReference string?
@@ -934,9 +904,6 @@ RouteTargetReference
 1 kind string
 2 name string
 3 weight *int32
-RouterShard
-1 shardName string
-2 dnsSuffix string
 TLSConfig
 1 termination string
 2 certificate string?

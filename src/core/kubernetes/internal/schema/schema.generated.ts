@@ -1541,41 +1541,14 @@ SubjectRulesReviewStatus
 3 incomplete bool
 4 evaluationError string?
 package autoscaling.v1 autoscaling/v1
-ContainerResourceMetricSource
-1 name string
-2 targetAverageUtilization *int32?
-3 targetAverageValue *Quantity?
-5 container string
-ContainerResourceMetricStatus
-1 name string
-2 currentAverageUtilization *int32?
-3 currentAverageValue Quantity
-4 container string
 CrossVersionObjectReference
 1 kind string
 2 name string
 3 apiVersion string?
-ExternalMetricSource
-1 metricName string
-2 metricSelector *meta.v1.LabelSelector?
-3 targetValue *Quantity?
-4 targetAverageValue *Quantity?
-ExternalMetricStatus
-1 metricName string
-2 metricSelector *meta.v1.LabelSelector?
-3 currentValue Quantity
-4 currentAverageValue *Quantity?
 HorizontalPodAutoscaler kind
 1 metadata meta.v1.ObjectMeta?
 2 spec HorizontalPodAutoscalerSpec?
 3 status HorizontalPodAutoscalerStatus?
-HorizontalPodAutoscalerCondition
-1 type string
-2 status string
-3 lastTransitionTime Time?
-4 reason string?
-5 message string?
-6 observedGeneration *int64?
 HorizontalPodAutoscalerList kind
 1 metadata meta.v1.ListMeta?
 2 items []HorizontalPodAutoscaler
@@ -1590,48 +1563,6 @@ HorizontalPodAutoscalerStatus
 3 currentReplicas int32
 4 desiredReplicas int32
 5 currentCPUUtilizationPercentage *int32?
-MetricSpec
-1 type string
-2 object *ObjectMetricSource?
-3 pods *PodsMetricSource?
-4 resource *ResourceMetricSource?
-5 external *ExternalMetricSource?
-7 containerResource *ContainerResourceMetricSource?
-MetricStatus
-1 type string
-2 object *ObjectMetricStatus?
-3 pods *PodsMetricStatus?
-4 resource *ResourceMetricStatus?
-5 external *ExternalMetricStatus?
-7 containerResource *ContainerResourceMetricStatus?
-ObjectMetricSource
-1 target CrossVersionObjectReference
-2 metricName string
-3 targetValue Quantity
-4 selector *meta.v1.LabelSelector?
-5 averageValue *Quantity?
-ObjectMetricStatus
-1 target CrossVersionObjectReference
-2 metricName string
-3 currentValue Quantity
-4 selector *meta.v1.LabelSelector?
-5 averageValue *Quantity?
-PodsMetricSource
-1 metricName string
-2 targetAverageValue Quantity
-3 selector *meta.v1.LabelSelector?
-PodsMetricStatus
-1 metricName string
-2 currentAverageValue Quantity
-3 selector *meta.v1.LabelSelector?
-ResourceMetricSource
-1 name string
-2 targetAverageUtilization *int32?
-3 targetAverageValue *Quantity?
-ResourceMetricStatus
-1 name string
-2 currentAverageUtilization *int32?
-3 currentAverageValue Quantity
 Scale kind
 1 metadata meta.v1.ObjectMeta?
 2 spec ScaleSpec?
@@ -2291,8 +2222,6 @@ AppArmorProfile
 AttachedVolume
 1 name string
 2 devicePath string
-AvoidPods
-1 preferAvoidPods []PreferAvoidPodsEntry?
 AzureDiskVolumeSource
 1 diskName string
 2 diskURI string
@@ -3088,8 +3017,6 @@ PodSecurityContext
 11 appArmorProfile *AppArmorProfile?
 12 supplementalGroupsPolicy *string?
 13 seLinuxChangePolicy *string?
-PodSignature
-1 podController *meta.v1.OwnerReference?
 PodSpec
 1 volumes []Volume?
 2 containers []Container
@@ -3189,13 +3116,6 @@ PortworxVolumeSource
 1 volumeID string
 2 fsType string?
 3 readOnly bool?
-Preconditions
-1 uid *string?
-PreferAvoidPodsEntry
-1 podSignature PodSignature
-2 evictionTime Time?
-3 reason string?
-4 message string?
 PreferredSchedulingTerm
 1 weight int32
 2 preference NodeSelectorTerm
@@ -4356,15 +4276,9 @@ FieldSelectorRequirement
 3 values []string?
 GetOptions kind
 1 resourceVersion string?
-GroupKind
-1 group string
-2 kind string
 GroupResource
 1 group string
 2 resource string
-GroupVersion
-1 group string
-2 version string
 GroupVersionForDiscovery
 1 groupVersion string
 2 version string
@@ -4440,7 +4354,6 @@ PartialObjectMetadata kind
 PartialObjectMetadataList kind
 1 metadata ListMeta?
 2 items []PartialObjectMetadata
-Patch
 PatchOptions kind
 1 dryRun []string?
 2 force *bool?
@@ -4449,8 +4362,6 @@ PatchOptions kind
 Preconditions
 1 uid *string?
 2 resourceVersion *string?
-RootPaths
-1 paths []string
 ServerAddressByClientCIDR
 1 clientCIDR string
 2 serverAddress string
@@ -4476,21 +4387,12 @@ StatusDetails
 6 uid string?
 TableOptions kind
 1 includeObject string?
-Timestamp
-1 seconds int64
-2 nanos int32
-TypeMeta
-1 kind string?
-2 apiVersion string?
 UpdateOptions kind
 1 dryRun []string?
 2 fieldManager string?
 3 fieldValidation string?
 Verbs list
 1 items []string
-WatchEvent
-1 type string
-2 object RawJson
 package meta.v1beta1 meta.k8s.io/v1beta1
 PartialObjectMetadataList kind
 1 items []meta.v1.PartialObjectMetadata
@@ -5878,19 +5780,6 @@ PriorityClass kind
 PriorityClassList kind
 1 metadata meta.v1.ListMeta?
 2 items []PriorityClass
-WorkloadCompositePodGroupAllDisruptionMode
-WorkloadCompositePodGroupBasicSchedulingPolicy
-WorkloadCompositePodGroupDisruptionMode
-1 single *WorkloadCompositePodGroupSingleDisruptionMode?
-2 all *WorkloadCompositePodGroupAllDisruptionMode?
-WorkloadCompositePodGroupGangSchedulingPolicy
-1 minGroupCount *int32?
-WorkloadCompositePodGroupSchedulingConstraints
-1 topology []WorkloadTopologyConstraint?
-WorkloadCompositePodGroupSchedulingPolicy
-1 basic *WorkloadCompositePodGroupBasicSchedulingPolicy?
-2 gang *WorkloadCompositePodGroupGangSchedulingPolicy?
-WorkloadCompositePodGroupSingleDisruptionMode
 WorkloadPodGroupAllDisruptionMode
 WorkloadPodGroupBasicSchedulingPolicy
 WorkloadPodGroupDisruptionMode
@@ -6104,39 +5993,9 @@ TypedLocalObjectReference
 Workload kind
 1 metadata meta.v1.ObjectMeta?
 2 spec WorkloadSpec
-WorkloadCompositePodGroupAllDisruptionMode
-WorkloadCompositePodGroupBasicSchedulingPolicy
-WorkloadCompositePodGroupDisruptionMode
-1 single *WorkloadCompositePodGroupSingleDisruptionMode?
-2 all *WorkloadCompositePodGroupAllDisruptionMode?
-WorkloadCompositePodGroupGangSchedulingPolicy
-1 minGroupCount *int32?
-WorkloadCompositePodGroupSchedulingConstraints
-1 topology []TopologyConstraint?
-WorkloadCompositePodGroupSchedulingPolicy
-1 basic *WorkloadCompositePodGroupBasicSchedulingPolicy?
-2 gang *WorkloadCompositePodGroupGangSchedulingPolicy?
-WorkloadCompositePodGroupSingleDisruptionMode
 WorkloadList kind
 1 metadata meta.v1.ListMeta?
 2 items []Workload
-WorkloadPodGroupAllDisruptionMode
-WorkloadPodGroupBasicSchedulingPolicy
-WorkloadPodGroupDisruptionMode
-1 single *WorkloadPodGroupSingleDisruptionMode?
-2 all *WorkloadPodGroupAllDisruptionMode?
-WorkloadPodGroupGangSchedulingPolicy
-1 minCount *int32?
-WorkloadPodGroupResourceClaim
-1 name string
-2 resourceClaimName *string?
-3 resourceClaimTemplateName *string?
-WorkloadPodGroupSchedulingConstraints
-1 topology []TopologyConstraint?
-WorkloadPodGroupSchedulingPolicy
-1 basic *WorkloadPodGroupBasicSchedulingPolicy?
-2 gang *WorkloadPodGroupGangSchedulingPolicy?
-WorkloadPodGroupSingleDisruptionMode
 WorkloadReference
 1 workloadName string
 2 templateName string
