@@ -1,12 +1,16 @@
 import {
+  type Alias,
   Composer,
   CST,
   type Document,
   type DocumentOptions,
+  isAlias,
   Lexer,
+  type Node,
   type ParseOptions,
   Parser,
   type SchemaOptions,
+  visit,
 } from 'yaml';
 
 /** The error for collections that are nested deeper than the caller allows. */
@@ -126,4 +130,23 @@ function yamlTokens(
     }
   }
   return [...tokens, ...parser.end()];
+}
+
+/** Resolves all aliases in one pass. The library's `resolve` searches the document again for each alias. */
+export function targetsOfAliases(document: Document.Parsed): ReadonlyMap<Alias, Node> {
+  const anchors = new Map<string, Node>();
+  const targets = new Map<Alias, Node>();
+  visit(document, {
+    Node: (_, node) => {
+      if (isAlias(node)) {
+        const target = anchors.get(node.source);
+        if (target) {
+          targets.set(node, target);
+        }
+      } else if (node.anchor !== undefined) {
+        anchors.set(node.anchor, node);
+      }
+    },
+  });
+  return targets;
 }

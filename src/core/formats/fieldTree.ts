@@ -21,7 +21,7 @@ export type FieldTree = Scalar | FieldTree[] | FieldMap;
 export interface Label {
   readonly name: string;
   /** True for an anchor that an alias uses. */
-  isUsed: boolean;
+  readonly isUsed: boolean;
 }
 
 export interface ParsedText {

@@ -1,6 +1,6 @@
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, type Node, visit, type YAMLMap } from 'yaml';
 import { getOrCreate } from '../base/collections';
-import { readYamlDocuments, YamlNestingError } from '../base/yamlDocuments';
+import { readYamlDocuments, targetsOfAliases, YamlNestingError } from '../base/yamlDocuments';
 import {
   type FieldMap,
   type FieldTree,
@@ -50,7 +50,7 @@ function parseDocuments(text: string, maxTokens: number, comments: TextSpan[]): 
 
 class TreeBuilder {
   readonly labels: Label[] = [];
-  private readonly targets = new Map<Alias, Node>();
+  private targets: ReadonlyMap<Alias, Node> = new Map();
   private readonly scalars = new Map<Node, Scalar>();
 
   constructor(private nodesLeft: number) {}
@@ -64,7 +64,8 @@ class TreeBuilder {
     if (document.contents === null) {
       return undefined;
     }
-    this.findAnchors(document);
+    this.targets = targetsOfAliases(document);
+    this.findLabels(document);
     const tree = this.readNode(document.contents, 0);
     if (tree instanceof Map || Array.isArray(tree)) {
       return tree;
@@ -75,28 +76,15 @@ class TreeBuilder {
     return undefined;
   }
 
-  /** The library would search the whole document for each alias. */
-  private findAnchors(document: Document.Parsed): void {
-    const anchors = new Map<string, { readonly node: Node; readonly label: Label }>();
-    const addLabel = (name: string) => {
-      const label = { name, isUsed: false };
-      this.labels.push(label);
-      return label;
-    };
+  private findLabels(document: Document.Parsed): void {
+    const used = new Set(this.targets.values());
     visit(document, {
-      Alias: (_, alias) => {
-        const anchor = anchors.get(alias.source);
-        if (anchor) {
-          anchor.label.isUsed = true;
-          this.targets.set(alias, anchor.node);
-        }
-      },
       Value: (_, node) => {
         if (node.anchor) {
-          anchors.set(node.anchor, { node, label: addLabel(node.anchor) });
+          this.labels.push({ name: node.anchor, isUsed: used.has(node) });
         }
         if (node.tag) {
-          addLabel(node.tag);
+          this.labels.push({ name: node.tag, isUsed: false });
         }
       },
     });

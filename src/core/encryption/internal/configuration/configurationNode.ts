@@ -1,16 +1,7 @@
-import {
-  type Alias,
-  type Document,
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  LineCounter,
-  type Node,
-  Scalar,
-  visit,
-} from 'yaml';
+import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, Scalar } from 'yaml';
 import { readPlainScalar } from '../../../base/plainScalar';
+import { targetsOfAliases } from '../../../base/yamlDocuments';
+import type { TextRange } from '../../../formats/textNode';
 import { ConfigurationError, type ConfigurationProblem, type ConfigurationProblemCode } from '../../configurationError';
 import { providerKinds } from '../../localProviders';
 
@@ -26,16 +17,11 @@ const fieldNames: ReadonlySet<string> = new Set([
   ...['keys', 'name', 'secret', 'endpoint', 'timeout', 'cachesize'],
 ]);
 
-export interface Range {
-  readonly start: number;
-  readonly end: number;
-}
-
 /** A value of the file with its position in the text and its path in the object. */
-export interface ConfigurationNode extends Range {
+export interface ConfigurationNode extends TextRange {
   readonly path: string;
   /** The position of the name, if the value belongs to a field. */
-  readonly name?: Range;
+  readonly name?: TextRange;
   readonly value: NodeValue;
 }
 
@@ -48,12 +34,12 @@ export type NodeValue =
 
 /** Collects the problems of a text while it is parsed. */
 export class ConfigurationProblems {
-  private readonly found: (ConfigurationProblem & Range)[] = [];
+  private readonly found: (ConfigurationProblem & TextRange)[] = [];
   readonly lines = new LineCounter();
 
   add(
     code: ConfigurationProblemCode,
-    { start, end, path }: Range & { readonly path: string },
+    { start, end, path }: TextRange & { readonly path: string },
     more: Pick<ConfigurationProblem, 'expected' | 'bytes' | 'other'> = {},
   ): void {
     if (this.found.length < maxProblems) {
@@ -65,7 +51,7 @@ export class ConfigurationProblems {
   }
 
   /** @throws {ConfigurationError} with this problem and all earlier ones. */
-  fail(code: ConfigurationProblemCode, { start, end }: Range): never {
+  fail(code: ConfigurationProblemCode, { start, end }: TextRange): never {
     this.add(code, { start, end, path: '' });
     throw this.toError();
   }
@@ -106,7 +92,7 @@ export class NodeReader {
   }
 
   /** @param place the position to report if the value is missing. */
-  private read(node: unknown, place: Range, path: string): ConfigurationNode {
+  private read(node: unknown, place: TextRange, path: string): ConfigurationNode {
     const range = rangeOf(node) ?? place;
     if (++this.nodes > maxNodes || this.depth > maxNesting) {
       this.problems.fail('tooLarge', range);
@@ -121,7 +107,7 @@ export class NodeReader {
     return { ...range, path, value };
   }
 
-  private value(node: unknown, range: Range, path: string): NodeValue {
+  private value(node: unknown, range: TextRange, path: string): NodeValue {
     if (isMap(node)) {
       return { kind: 'map', fields: this.fields(node.items, range, path) };
     }
@@ -151,11 +137,11 @@ export class NodeReader {
 
   private fields(
     pairs: readonly { readonly key: unknown; readonly value: unknown }[],
-    outer: Range,
+    outer: TextRange,
     path: string,
   ): ReadonlyMap<string, ConfigurationNode> {
     const fields = new Map<string, ConfigurationNode>();
-    const set = (name: string, field: ConfigurationNode, range: Range): void => {
+    const set = (name: string, field: ConfigurationNode, range: TextRange): void => {
       // An API server also refuses a field that overrides a merged one.
       if (fields.has(name)) {
         this.problems.add('duplicateField', { ...range, path });
@@ -191,26 +177,7 @@ export class NodeReader {
   }
 }
 
-/** Resolves all aliases in one pass. The library's `resolve` searches the document again for each alias. */
-function targetsOfAliases(document: Document.Parsed): ReadonlyMap<Alias, Node> {
-  const anchors = new Map<string, Node>();
-  const targets = new Map<Alias, Node>();
-  visit(document, {
-    Node: (_, node) => {
-      if (isAlias(node)) {
-        const target = anchors.get(node.source);
-        if (target) {
-          targets.set(node, target);
-        }
-      } else if (node.anchor !== undefined) {
-        anchors.set(node.anchor, node);
-      }
-    },
-  });
-  return targets;
-}
-
-export function rangeOf(node: unknown): Range | undefined {
+export function rangeOf(node: unknown): TextRange | undefined {
   const range = (node as { readonly range?: readonly number[] | null } | null | undefined)?.range;
   const [start, end] = range ?? [];
   return start === undefined || end === undefined ? undefined : { start, end };
