@@ -13,7 +13,7 @@ import { spaceUses } from '../../spaceUses';
 import type { HealthThresholds } from '../../thresholds';
 import type { WebhookFacts } from '../kubernetes/deadWebhooks';
 import { allowanceOf, findingOf, reported } from './checkTools';
-import { defineCheck } from './defineCheck';
+import { type Check, defineCheck } from './defineCheck';
 import { defineKeyCheck, type KeyResult, type KeyRule, passedIfSeen } from './defineKeyCheck';
 
 type SecretsEncryptionMeasures = Omit<KubernetesFacts['secrets'], 'revision'> &
@@ -174,65 +174,43 @@ interface ObjectMeasures {
   readonly isSample?: true;
 }
 
-export const undecodableObjects = defineKeyCheck({
-  id: 'undecodableObjects',
-  theme: 'kubernetes',
-  area: 'operation',
-  appliesTo: ['etcd', 'kine'],
-  provesHealth: false,
-  threatensService: false,
-  isLasting: true,
-  endsFinding: hasLookedAtAll,
-  evaluate: checkObjects('undecodable', 'critical'),
-});
+export const undecodableObjects = defineObjectCheck('undecodableObjects', checkObjects('undecodable', 'critical'));
 
-export const stuckDeletions = defineKeyCheck({
-  id: 'stuckDeletions',
-  theme: 'kubernetes',
-  area: 'operation',
-  appliesTo: ['etcd', 'kine'],
-  provesHealth: false,
-  threatensService: false,
-  isLasting: true,
-  endsFinding: hasLookedAtAll,
-  evaluate: checkObjects('stuck', 'warning'),
-});
+export const stuckDeletions = defineObjectCheck('stuckDeletions', checkObjects('stuck', 'warning'));
 
-export const undecryptableObjects = defineKeyCheck({
-  id: 'undecryptableObjects',
-  theme: 'kubernetes',
-  area: 'operation',
-  appliesTo: ['etcd', 'kine'],
-  provesHealth: false,
-  threatensService: false,
-  isLasting: true,
-  endsFinding: hasLookedAtAll,
-  evaluate: onlyIfFound(checkObjects('undecryptable', 'critical')),
-});
+export const undecryptableObjects = defineObjectCheck(
+  'undecryptableObjects',
+  onlyIfFound(checkObjects('undecryptable', 'critical')),
+);
 
-export const sharedAddresses = defineKeyCheck({
-  id: 'sharedAddresses',
-  theme: 'kubernetes',
-  area: 'operation',
-  appliesTo: ['etcd', 'kine'],
-  provesHealth: false,
-  threatensService: false,
-  isLasting: true,
-  endsFinding: hasLookedAtAll,
-  evaluate: onlyIfFound(checkObjects('sharedAddresses', 'warning')),
-});
+export const sharedAddresses = defineObjectCheck(
+  'sharedAddresses',
+  onlyIfFound(checkObjects('sharedAddresses', 'warning')),
+);
 
-export const missingNamespaces = defineKeyCheck({
-  id: 'missingNamespaces',
-  theme: 'kubernetes',
-  area: 'operation',
-  appliesTo: ['etcd', 'kine'],
-  provesHealth: false,
-  threatensService: false,
-  isLasting: true,
-  endsFinding: hasLookedAtAll,
-  evaluate: onlyIfFound(checkObjects('withoutNamespace', 'warning')),
-});
+export const missingNamespaces = defineObjectCheck(
+  'missingNamespaces',
+  onlyIfFound(checkObjects('withoutNamespace', 'warning')),
+);
+
+/** The checks of single objects differ only in the problem that they look for. */
+function defineObjectCheck<const Id extends string>(
+  id: Id,
+  evaluate: KeyRule<ObjectMeasures>,
+): Check<Id, ObjectMeasures> {
+  return defineKeyCheck({
+    id,
+    theme: 'kubernetes',
+    area: 'operation',
+    appliesTo: ['etcd', 'kine'],
+    provesHealth: false,
+    threatensService: false,
+    isLasting: true,
+    // Objects that are encrypted with a key that the user has not given can never be checked.
+    endsFinding: ({ isSample }: ObjectMeasures) => !isSample,
+    evaluate,
+  });
+}
 
 /** The first two checks already say whether the objects could be read. */
 function onlyIfFound(rule: KeyRule<ObjectMeasures>): KeyRule<ObjectMeasures> {
@@ -240,11 +218,6 @@ function onlyIfFound(rule: KeyRule<ObjectMeasures>): KeyRule<ObjectMeasures> {
     const result = rule(facts, thresholds);
     return isProblemStatus(result?.status) ? result : undefined;
   };
-}
-
-/** Objects that are encrypted with a key that the user has not given can never be checked. */
-function hasLookedAtAll({ isSample }: ObjectMeasures): boolean {
-  return !isSample;
 }
 
 function checkObjects(
