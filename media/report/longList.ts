@@ -81,11 +81,11 @@ export function drawList(list: ReportList<Button>, options: ListOptions): LongLi
   };
 }
 
-function stateColumn({ states, stateLabel, stateWidth = 176 }: ReportList<Button>): Column<ListRow, string> {
+function stateColumn({ states, stateLabel }: ReportList<Button>): Column<ListRow, string> {
   return {
     id: 'state',
     label: stateLabel,
-    width: () => `${stateWidth}px`,
+    width: () => '176px',
     fill: (cell, { state }) => cell.replaceChildren(states[state] ? drawState(states[state]) : state),
   };
 }

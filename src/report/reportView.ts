@@ -155,8 +155,6 @@ export interface ReportList<Own extends Button = never> {
   readonly filterLabel: string;
   /** The heading of the first column, which shows the state of a row. */
   readonly stateLabel: string;
-  /** Pixels, if its labels are short. */
-  readonly stateWidth?: number;
   readonly states: Readonly<Record<string, ReportState>>;
   readonly columns: readonly ListColumn[];
   /** For the Enter key and a double click. Like `rowActions`, it is pressed with the id of a row. */

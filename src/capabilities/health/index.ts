@@ -5,7 +5,7 @@ export { decideVerdict, type HealthOutcome, isOfOutage, storesKubernetes, takenA
 export { healthPage } from './checks/healthReportView';
 export { healthSummary } from './checks/healthSummary';
 export { verdictReason, verdictWord } from './checks/healthVerdict';
-export { type CheckView, checkViews, type Wording } from './checks/healthView';
+export { checkViews, type Wording } from './checks/healthView';
 export { isThresholdName, parseThresholds, type ThresholdProblem } from './checks/thresholdSetting';
 export { hasUnraisedRestore } from './checks/unraisedRestore';
 export { loadCapability } from './load/loadCapability';

@@ -130,9 +130,6 @@ export interface KeyWriter {
   /** Writes a value. Returns the revision of the store after the write. */
   put(key: Uint8Array, value: Uint8Array, options?: PutOptions): Promise<{ readonly revision: bigint }>;
 
-  /** Deletes one key. `deleted` is 0 if the key did not exist. */
-  delete(key: Uint8Array, options?: WriteOptions): Promise<{ readonly revision: bigint; readonly deleted: number }>;
-
   /**
    * Deletes a range of keys. Throws `cluster.replaced` if the cluster was restored or replaced since this connection
    * first read from it.

@@ -264,9 +264,3 @@ export interface KeyHistory {
   /** The revision of the store at the time of the request. */
   readonly revision: bigint;
 }
-
-/** A source that can return the history of a key. */
-export interface HistoryReader {
-  /** @throws {EtcdscopeError} whatever reading throws; `cancelled`. */
-  historyOf(key: Uint8Array, options?: CallOptions): Promise<KeyHistory>;
-}

@@ -3,7 +3,6 @@ import { type JournalEntry, journalEntry, maxEntries, maxSentence } from '#capab
 import { conditionSentences } from '#capabilities/history/shared/journalSentences';
 import { presentItems } from '#core/base/collections';
 import { DisposableOwner } from '#core/base/disposable';
-import { Emitter } from '#core/base/emitter';
 import type { ClusterCondition } from '#core/health/clusterCondition';
 import { errorSummary } from '#report/errors/errorSentences';
 import type { Connection, Connections } from './connections/connection';
@@ -15,12 +14,8 @@ const maxAge = 30 * 86_400_000;
 
 /** Keeps what etcdscope has observed and done with each connection, also for later windows. */
 export class Journal extends DisposableOwner {
-  private readonly changes = this.disposables.add(new Emitter<string>());
   private readonly known = new Map<string, { readonly condition?: ClusterCondition; readonly generation: number }>();
   private readonly stored: Stored<readonly JournalEntry[]>;
-
-  /** Fires with the id of a connection. */
-  readonly onDidChange = this.changes.event;
 
   constructor(
     connections: Pick<Connections, 'all' | 'onDidChangeCondition' | 'onDidChangeState'>,
@@ -72,7 +67,6 @@ export class Journal extends DisposableOwner {
     const all = [...kept, { ...entry, connectionId, sentence: entry.sentence.slice(0, maxSentence) }];
     // A failure to save is ignored, because it must not stop the change that is being recorded.
     this.stored.write(all.slice(-maxEntries)).then(undefined, () => undefined);
-    this.changes.fire(connectionId);
   }
 }
 

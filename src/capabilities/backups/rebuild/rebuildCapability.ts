@@ -10,8 +10,6 @@ import type { SurvivingFiles } from '../../source';
 import { findUsersFrom, listFaults } from './backupFaults';
 import { type RebuildButton, type Rebuilt, rebuildView } from './rebuildView';
 
-export type { Rebuilt };
-
 const input = inputOf({
   file: argument(field.file(l10n.t('The snapshot to write. Without it, the report only says what it would have.'))),
   at: field.text(l10n.t('The last revision or time to include: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),

@@ -4,7 +4,7 @@ import { prefixRange } from '../../base/keyRange';
 import { type CallOptions, type KeyValue, noValue, type RangeRequest, type RangeResult } from '../../base/keyValue';
 import type { Deletion, Deletions } from '../../keyspace/deletedKeys';
 import { type KeyspaceReader, maxRangesTogether } from '../../keyspace/keyspaceReader';
-import type { HistoryReader, KeyHistory, KeyRevision } from '../../keyspace/liveHistory';
+import type { KeyHistory, KeyRevision } from '../../keyspace/liveHistory';
 import type { HistoryWrite, ReadWrites, WriteSpan } from '../../keyspace/writeHistory';
 import { registryPrefixes } from '../../kubernetes/registryPath';
 import { fileWrites } from './fileWrites';
@@ -43,7 +43,7 @@ export interface RowReader {
 }
 
 /** A keyspace with its history, in files that are only read. */
-export abstract class IndexedStore implements KeyspaceReader, HistoryReader {
+export abstract class IndexedStore implements KeyspaceReader {
   readonly etcdPrefixes = new Set(registryPrefixes);
   private isClosed = false;
 

@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { AnswerFormat } from '#capabilities/answer';
 import { DisposableOwner } from '#core/base/disposable';
-import { Emitter } from '#core/base/emitter';
 import { hasCode } from '#core/base/errors';
 import { count, optional, record, text } from '#core/base/shape';
 import { visibleText } from '#core/base/visibleText';
@@ -141,11 +140,7 @@ interface ShownView<Own extends Button> {
 
 /** The reports of one kind, one page per connection. The pages of pageList.ts share a tab. */
 export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
-  private readonly changes = this.disposables.add(new Emitter<ReadonlySet<string>>());
   private readonly open = new Map<string, OpenTab<T, Own>>();
-
-  /** Fires with the ids of the connections whose tab is visible, whenever these can have changed. */
-  readonly onDidChangeVisibleTabs = this.changes.event;
 
   constructor(
     private readonly services: Services,
@@ -279,17 +274,13 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
     const entry: OpenTab<T, Own> = { panel, tab };
     this.open.set(connectionId, entry);
     this.disposables.add(panel);
-    const announce = () => this.changes.fire(new Set([...this.open.keys()].filter(id => this.isVisible(id))));
-    panel.onDidChangeVisibility(announce);
     panel.onDidDispose(() => {
       this.open.delete(connectionId);
       if (hasContent(entry.tab)) {
         kind.closed?.(entry.tab);
       }
-      announce();
       this.disposables.delete(panel);
     });
-    announce();
   }
 
   private titleOfTab(name: string): string {

@@ -119,11 +119,6 @@ export class StoredTree {
     return this.row === undefined && this.kind !== 'stray' && this.holes.at(-1)?.to !== Number.POSITIVE_INFINITY;
   }
 
-  /** Returns the same tree, at its first change. */
-  again(): StoredTree {
-    return new StoredTree(this.database, this.layout, this.kind, this.keys, this.buckets, this.hasLostBuckets);
-  }
-
   advance(): void {
     let isAfterHole = false;
     for (;;) {
