@@ -1,16 +1,9 @@
 import * as l10n from '@vscode/l10n';
+import type { FoundObjects } from '#core/inspection/leftoverReport';
 import type { ButtonAbout } from './buttons';
 import { shownKey } from './keyInput';
 import { andMore, numberText } from './messageText';
 import type { Prose } from './reportView';
-
-/** Objects that a finding is about, with the first of their keys. */
-export interface FoundObjects {
-  /** Empty if they have several. */
-  readonly resource: string;
-  readonly count: number;
-  readonly keys: readonly Uint8Array[];
-}
 
 /** The number of resources and objects that a finding names. */
 export const maxNamed = 10;

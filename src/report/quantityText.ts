@@ -2,6 +2,8 @@
  * Formats quantities. Both the extension and its pages use this, so that a chart and the row above it are consistent.
  */
 
+import { getOrCreate } from '#core/base/collections';
+
 export const units = ['bytes', 'milliseconds', 'count', 'perSecond'] as const;
 export type Unit = (typeof units)[number];
 
@@ -65,11 +67,5 @@ const formats = new Map<string, Intl.NumberFormat>();
 
 function formatOf(language: string, options: Options): Intl.NumberFormat {
   const id = `${language} ${options.style ?? ''} ${options.maximumFractionDigits}`;
-  const known = formats.get(id);
-  if (known) {
-    return known;
-  }
-  const made = new Intl.NumberFormat(language, options);
-  formats.set(id, made);
-  return made;
+  return getOrCreate(formats, id, () => new Intl.NumberFormat(language, options));
 }

@@ -1,3 +1,5 @@
+import { getOrCreate } from '#core/base/collections';
+
 /** Creating a format takes longer than using it a hundred times. A window has only one language. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
@@ -12,26 +14,20 @@ export function timeText(
   exactness: 'minutes' | 'seconds' | 'milliseconds' = 'seconds',
 ): string {
   const id = `${language} ${exactness}`;
-  let format = formats.get(id);
-  if (!format) {
-    format = new Intl.DateTimeFormat(language, {
+  const create = () =>
+    new Intl.DateTimeFormat(language, {
       hour: '2-digit',
       minute: '2-digit',
       ...(exactness !== 'minutes' && { second: '2-digit' }),
       ...(exactness === 'milliseconds' && { fractionalSecondDigits: 3 }),
       hourCycle: 'h23',
     });
-    formats.set(id, format);
-  }
-  return format.format(time);
+  return getOrCreate(formats, id, create).format(time);
 }
 
 /** Formats a date with its time of day, such as `Dec 20, 2026, 06:31:20`. */
 export function dateTimeText(time: number | Date, language: string): string {
-  let format = formats.get(language);
-  if (!format) {
-    format = new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23' });
-    formats.set(language, format);
-  }
+  const options = { dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23' } as const;
+  const format = getOrCreate(formats, language, () => new Intl.DateTimeFormat(language, options));
   return format.format(time);
 }

@@ -16,8 +16,8 @@ import { formatKubectlDuration } from '#core/kubernetes/tableCells';
 import { keysText } from '#report/messageText';
 import type { RunContext } from '../capability';
 import { AlignedLines } from './alignedLines';
-import { type ColumnPath, chooseColumns, columnTitle, listValueCells } from './shared/valueColumns';
-import { readValueRow, type ValueRow } from './shared/valueRows';
+import { type ColumnPath, chooseColumns, columnTitle, listValueCells, type SampledRow } from './shared/valueColumns';
+import { readValueRow } from './shared/valueRows';
 
 /** A page of a listing. */
 interface ListedPage {
@@ -27,10 +27,7 @@ interface ListedPage {
   readonly hasGaps?: boolean;
 }
 
-interface KeyRow extends Pick<KeyValue, 'lease' | 'modRevision'> {
-  readonly name: string;
-  readonly value: ValueRow;
-}
+type KeyRow = SampledRow & Pick<KeyValue, 'lease' | 'modRevision'>;
 
 /** Characters of a cell. A terminal wraps a longer line. */
 const maxCellLength = 80;

@@ -5,7 +5,7 @@ import type { ClusterFacts } from '../health/healthFacts';
 import type { MemberSpace } from '../health/memberSpace';
 import { awaitCluster, awaitStep, type PlanInProgress, planStoppedError } from './awaitCluster';
 import { RunJournal } from './internal/runJournal';
-import { compact, endpointOf, runStep, soon, spaceIn } from './internal/runStep';
+import { compact, endpointOf, runStep, type StepResult, soon, spaceIn } from './internal/runStep';
 import { type Condition, conditionOfStep, isSilent, surpriseOf } from './internal/stepConditions';
 import { membersAfter, type Plan, type PlanMember, type PlanStep } from './plan';
 import type { Surprise } from './planConditions';
@@ -36,7 +36,7 @@ export interface PlanEvent {
 }
 
 /** The state or result of a step that has begun. */
-export interface StepReport {
+export interface StepReport extends StepResult {
   readonly step: PlanStep;
   /**
    * `fulfilled`: nothing was to be done any more. `unknown`: the member may have carried it out, or may still be doing
@@ -51,12 +51,6 @@ export interface StepReport {
   readonly sizeBefore?: number;
   /** In bytes. */
   readonly sizeAfter?: number;
-  /** The milliseconds of the step in which it waited for the member to finish sending a snapshot. */
-  readonly snapshotWait?: number;
-  /** The id that etcd gave to a new member. */
-  readonly added?: bigint;
-  /** The members that did not confirm a compaction that others carried out. */
-  readonly unconfirmed?: readonly bigint[];
   /** What it is waiting for, before or after the change; also what it was waiting for when it ended early. */
   readonly waitingFor?: Surprise;
 }

@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import type { BackupStorage } from '#capabilities/backups/check/backupAccess';
 import { emptyBytes } from '#core/base/bytes';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '#core/base/errors';
-import { createPrivateFile, fullPath, openRegularFile, readRegularFile, statRegularFile } from '#core/base/regularFile';
+import { createPrivateFile, fullPath, readFileStart, readRegularFile, statRegularFile } from '#core/base/regularFile';
 import { parseRemotePath, type RemotePath, stdinPath } from '#core/base/remotePath';
 import { singleQuoted } from '#core/base/shellQuoting';
 import { chooseParts, listBackupParts, parseBackupPart } from '#core/snapshot/backupParts';
@@ -88,12 +88,8 @@ async function findFiles(root: string, signal: AbortSignal): Promise<readonly st
   return files;
 }
 
-async function readHead(path: string): Promise<Uint8Array> {
-  const { handle } = await openRegularFile(path);
-  const { buffer, bytesRead } = await handle
-    .read(new Uint8Array(backupHeadBytes), 0, backupHeadBytes, 0)
-    .finally(() => handle.close());
-  return buffer.subarray(0, bytesRead);
+function readHead(path: string): Promise<Uint8Array> {
+  return readFileStart(path, backupHeadBytes).then(({ start }) => start);
 }
 
 /**

@@ -5,8 +5,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasGap } from '#capabilities/sourceGaps';
 import { backoffPause } from '#core/base/backoff';
-import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '#core/base/errors';
+import { type EtcdscopeError, hasCode, isOutage } from '#core/base/errors';
 import type { Connection } from '../shared/connections/connection';
+import { withConnection } from '../shared/connections/connectionSession';
 import type { Log } from '../shared/log';
 import type { ConnectionTree } from './connectionTree';
 import type { ActionNode, ConnectionNode, LoadedLevel, ParentNode, Scope, TreeNode } from './treeNode';
@@ -90,13 +91,6 @@ function failureRows(
     { kind: 'problem', connectionId, parent, error },
     ...actions.map((action): ActionNode => ({ kind: 'action', connectionId, parent, action })),
   ];
-}
-
-/** Adds the connection to an error, because its message names it. */
-function withConnection(error: unknown, connectionId: string): EtcdscopeError {
-  return isEtcdscopeError(error)
-    ? new EtcdscopeError(error.code, { connectionId, ...error.facts }, { cause: error })
-    : new EtcdscopeError('call.failed', { connectionId }, { cause: error });
 }
 
 /**

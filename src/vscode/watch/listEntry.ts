@@ -6,12 +6,8 @@ import { nameOfKey } from '../shared/writeLists/rowNames';
 import type { Mark } from '../shared/writeLists/watchRun';
 
 /** An event in the memory of a watch. */
-export interface EventEntry {
+export interface EventEntry extends Arrival {
   readonly kind: 'event';
-  /** A consecutive number within one watch. */
-  readonly id: number;
-  /** Milliseconds since 1970. */
-  readonly time: number;
   readonly change: ChangeKind;
   readonly key: Uint8Array;
   readonly modRevision: bigint;
@@ -23,8 +19,6 @@ export interface EventEntry {
   readonly leaseBefore: bigint;
   /** The size of the value in bytes. */
   readonly size: number;
-  /** True if the event happened before the watch began or during a gap, so that `time` is only that of its arrival. */
-  readonly isEarlier: boolean;
   /** True if a Lease of Kubernetes was extended, which happens all the time and changes nothing else. */
   readonly isRenewal: boolean;
   /** The values before and after the write. Undefined if there is none, or if it was removed to save memory. */
@@ -49,8 +43,11 @@ export function isBreak({ what }: Mark): boolean {
 export type ListEntry = EventEntry | MarkEntry;
 
 export interface Arrival {
+  /** A consecutive number within one watch. */
   readonly id: number;
+  /** Milliseconds since 1970. */
   readonly time: number;
+  /** True if the event happened before the watch began or during a gap, so that `time` is only that of its arrival. */
   readonly isEarlier: boolean;
 }
 

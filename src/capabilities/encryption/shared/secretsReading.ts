@@ -1,6 +1,7 @@
 /** What is known about the encryption of all Secrets of a cluster. It never contains a value. */
 
 import { latin1FromBytes } from '#core/base/bytes';
+import { firstNotBefore } from '#core/base/collections';
 
 export interface SecretsReading {
   readonly source: 'watch' | 'audit' | 'health';
@@ -51,15 +52,5 @@ export function countPlaintextBelow({ plaintextKeys: keys }: SecretsReading, pre
 }
 
 function countBefore(sorted: readonly string[], text: string): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] as string) < text) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return low;
+  return firstNotBefore(index => (sorted[index] as string) < text, sorted.length);
 }

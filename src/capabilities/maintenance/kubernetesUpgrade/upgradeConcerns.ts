@@ -1,6 +1,8 @@
 /** Which objects a check before an upgrade is concerned about, in the order of its findings. */
+
+import type { FoundObjects } from '#core/inspection/leftoverReport';
 import type { CustomResourceVersions, StoredVersion, StoredVersions } from '#core/inspection/storedVersions';
-import { type FoundObjects, maxNamed } from '#report/foundObjects';
+import { maxNamed } from '#report/foundObjects';
 
 /** What a check of stored API versions found, and about which cluster or file. */
 export interface UpgradeCheck {

@@ -1,17 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { isUnknownKubernetesRelease, minorRelease } from '#core/inspection/kubernetesReleases';
+import type { FoundObjects } from '#core/inspection/leftoverReport';
 import type { StoredResource } from '#core/inspection/storedVersions';
 import { buildTable } from '#report/buildTable';
 import { about } from '#report/buttons';
-import {
-  counted,
-  type FoundObjects,
-  gapText,
-  notCurrentText,
-  type ObjectsButton,
-  otherRegistriesText,
-} from '#report/foundObjects';
+import { counted, gapText, notCurrentText, type ObjectsButton, otherRegistriesText } from '#report/foundObjects';
 import { keysText, numberText, textLanguage } from '#report/messageText';
 import {
   againAction,

@@ -2,6 +2,7 @@
 
 import { emptyBytes } from '../../base/bytes';
 import { EtcdscopeError } from '../../base/errors';
+import type { KeyRange } from '../../base/keyRange';
 import type { KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
 import { decodeHeader, emptyHeader, headerField, type ResponseHeader } from './header';
 import {
@@ -48,11 +49,6 @@ export interface PutRequest {
   readonly keepsLease?: boolean;
 }
 
-export interface DeleteRangeRequest {
-  readonly key: Uint8Array;
-  readonly rangeEnd?: Uint8Array;
-}
-
 export interface DeleteRangeResponse {
   readonly header: ResponseHeader;
   readonly deleted: number;
@@ -74,7 +70,7 @@ export type Comparison = {
 export type Operation =
   | { readonly range: WireRangeRequest }
   | { readonly put: PutRequest }
-  | { readonly deleteRange: DeleteRangeRequest };
+  | { readonly deleteRange: KeyRange };
 
 export interface TransactionRequest {
   readonly comparisons?: readonly Comparison[];
@@ -169,7 +165,7 @@ const decodeDeleteRangeResponse = decoderOf<DeleteRangeResponse>({
   deleted: field(2, readCount, 0),
 });
 
-export const deleteRangeMethod: Method<DeleteRangeRequest, DeleteRangeResponse> = {
+export const deleteRangeMethod: Method<KeyRange, DeleteRangeResponse> = {
   path: '/etcdserverpb.KV/DeleteRange',
   isWrite: true,
   agreedKey: ({ key }) => key,
@@ -249,7 +245,7 @@ function writePut(writer: BinaryWriter, request: PutRequest): void {
   writeFlag(writer, 6, request.keepsLease);
 }
 
-function writeDeleteRange(writer: BinaryWriter, request: DeleteRangeRequest): void {
+function writeDeleteRange(writer: BinaryWriter, request: KeyRange): void {
   writeBytes(writer, 1, request.key);
   writeBytes(writer, 2, request.rangeEnd);
 }

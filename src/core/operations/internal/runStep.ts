@@ -28,7 +28,7 @@ const longCallMilliseconds = 30 * 60 * 1000;
 const identifications = 5;
 
 export interface StepResult {
-  /** In milliseconds. */
+  /** The milliseconds of the step in which it waited for the member to finish sending a snapshot. */
   readonly snapshotWait?: number;
   /** The id of the member that the step added. */
   readonly added?: bigint;

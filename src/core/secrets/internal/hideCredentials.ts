@@ -1,5 +1,6 @@
 /** Removes credentials from free text: the messages of Events and conditions, and the lines of logs. */
 
+import type { TextSpan } from '../../formats/fieldTree';
 import { type FoundCredential, findCommandPasswords, findCredentials, isEncodedCredential } from './credentials';
 import { decodeEscapes } from './decodeEscapes';
 import { findMessageForms, findUrlUsers } from './messageForms';
@@ -12,12 +13,6 @@ export interface HideOptions {
   readonly replacement?: (hidden: string) => string;
   /** True to keep text that only looks random, such as the id of a container. */
   readonly keepsOpaque?: boolean;
-}
-
-/** From `start` up to `end`, as indexes into a text. */
-interface Span {
-  readonly start: number;
-  readonly end: number;
 }
 
 /** A text with more credentials is hidden as a whole, which bounds the work for each of its characters. */
@@ -116,7 +111,7 @@ const finalReason =
 const maxReasonLength = 120;
 
 /** Returns the part of a text that a credential can take up. */
-function findExtent(text: string, credential: FoundCredential): Span {
+function findExtent(text: string, credential: FoundCredential): TextSpan {
   if (credential.end !== undefined) {
     return { start: credential.start, end: credential.end };
   }
@@ -164,8 +159,8 @@ function listSpellings(text: string, credential: FoundCredential): readonly stri
 }
 
 /** A copy takes up the rest of its word. A short value inside of a longer word is no copy. */
-function findCopies(text: string, value: string): readonly Span[] {
-  const copies: Span[] = [];
+function findCopies(text: string, value: string): readonly TextSpan[] {
+  const copies: TextSpan[] = [];
   const restOfWord = /[^\s"'\\@]*/y;
   for (let start = text.indexOf(value); start >= 0; ) {
     let end = start + value.length;
@@ -180,8 +175,8 @@ function findCopies(text: string, value: string): readonly Span[] {
   return copies;
 }
 
-function findOccurrences(text: string, part: string, from = 0): readonly Span[] {
-  const spans: Span[] = [];
+function findOccurrences(text: string, part: string, from = 0): readonly TextSpan[] {
+  const spans: TextSpan[] = [];
   for (let start = part ? text.indexOf(part, from) : -1; start >= 0; start = text.indexOf(part, start + part.length)) {
     spans.push({ start, end: start + part.length });
   }
@@ -189,8 +184,8 @@ function findOccurrences(text: string, part: string, from = 0): readonly Span[] 
 }
 
 /** Returns spans that are not empty and do not touch each other, in their order. */
-function mergeSpans(spans: readonly Span[]): readonly Span[] {
-  const merged: Span[] = [];
+function mergeSpans(spans: readonly TextSpan[]): readonly TextSpan[] {
+  const merged: TextSpan[] = [];
   for (const span of spans.filter(({ start, end }) => start < end).sort((a, b) => a.start - b.start)) {
     const last = merged.at(-1);
     if (last && span.start <= last.end) {

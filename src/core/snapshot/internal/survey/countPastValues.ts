@@ -1,16 +1,11 @@
-import { PastKeys } from '../../../keyspace/pastValues';
+import { PastKeys, type PastValuesOptions } from '../../../keyspace/pastValues';
 import { hasPrefixAt, isReadableAtRest } from '../../../values/atRestLabel';
 import { emptyRecord, isDeletion, isRevision, readRecord, revisionBytes } from '../keyIndex/storedRecord';
 import type { ElementVisitor } from '../pages/boltPage';
 import { walkOfFile } from '../pages/buckets';
 import { visitFreePages, visitTree } from './visitFreePages';
 
-export interface PastValuesFilter {
-  /** The prefixes of the keys to count. None of them begins with another one. */
-  readonly prefixes: readonly Uint8Array[];
-  /** The newest revision to count. */
-  readonly revision: bigint;
-}
+export type PastValuesFilter = Omit<PastValuesOptions, 'signal'>;
 
 export interface StoredValues {
   /** The number of values for each prefix, in the given order. */
