@@ -7,7 +7,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { hasCode } from '../base/errors';
 import { fullPath } from '../base/regularFile';
-import { type SnapshotDescription } from './snapshotDescription';
+import type { SnapshotDescription } from './snapshotDescription';
 import { readPackedFormat } from './unpacking';
 
 /**
