@@ -219,7 +219,12 @@ async function run(
   const whole = capability.effect === 'changes' ? await requireChangeable(opened, entries, signal) : opened;
   const isKeyless = await usesFileWithOtherKeys(whole);
   const source = isKeyless ? withoutKeys(whole) : whole;
-  const answer = await runCapability(capability, source, checked, createHost(host, allowed, isKeyless, signal));
+  const runner = createHost(host, allowed, isKeyless, signal);
+  let answer = await runCapability(capability, source, checked, runner);
+  if (capability.effect === 'changes') {
+    const { withFirstRows } = await import('#capabilities/keys/index');
+    answer = answer.with(await withFirstRows(answer.result as ClusterChange, { signal, conceal: answer.conceal }));
+  }
   const input = answer.input as typeof checked;
   const report = formatForAgent(answer.report, capability.input.fields, { showsAll: input.all === true });
   if (capability.effect !== 'changes' || !(answer.result as ClusterChange).apply) {
@@ -288,6 +293,7 @@ function createHost(
     examineNodes: async () => undefined,
     readPipe: async () => undefined,
     askNewPassword: async () => undefined,
+    editText: async () => undefined,
     createConcealer: source => new Concealer(source.etcdPrefixes),
   };
 }

@@ -56,6 +56,11 @@ export class Answer<Input = unknown, Result = unknown, Own extends Button = neve
     return conceal ? conceal.answer(noted, input) : noted;
   }
 
+  /** What hides secrets from the reader of this answer, if the host does. It knows those that it has hidden. */
+  get conceal(): Concealer | undefined {
+    return this.parts.conceal;
+  }
+
   /** The formats of the capability. */
   get formats(): readonly AnswerFormat[] {
     return listFormats(this.capability, this.parts.result, this.limits);

@@ -70,6 +70,8 @@ export interface RunContext extends Pick<InspectionReadOptions, 'signal' | 'decr
    * of a shell.
    */
   readonly askNewPassword?: (user: string, configuration: Source['configuration']) => Promise<string | undefined>;
+  /** Lets a person edit a text in a file with this ending. Returns undefined if the front end cannot. */
+  readonly editText?: (content: Uint8Array, ending: string) => Promise<EditedFile | undefined>;
   /**
    * Opens what an input field of the type `source` names: a snapshot, a write-ahead log or a connection. The front end
    * closes it.
@@ -79,6 +81,12 @@ export interface RunContext extends Pick<InspectionReadOptions, 'signal' | 'decr
   readonly openBackups?: () => Promise<BackupAccess | undefined>;
   /** Diagnoses the hosts of a connection that uses ssh. Returns undefined if the front end does not do that. */
   readonly examineNodes?: (configuration: ConnectionConfiguration) => Promise<NodeFindings | undefined>;
+}
+
+export interface EditedFile {
+  readonly content: Uint8Array;
+  /** Deletes the file. Otherwise, the front end says where it is kept. */
+  readonly discard: () => Promise<void>;
 }
 
 /** What a diagnosis has found on the hosts of a connection. */
@@ -170,6 +178,8 @@ export interface Capability<
   readonly forUnreachedNodes?: 'diagnose';
   /** True if its files can also be text files of keys, as its `dumpFields` describe them. */
   readonly readsDumps?: boolean;
+  /** True if its change has a plan of keys, which can be saved and made atomic. */
+  readonly changesKeys?: boolean;
   /** True if its key can also be a type of objects, such as `svc`. */
   readonly takesDirectory?: boolean;
   /** True if the command line can print the former values of the keys in its `effects`, as etcdctl does. */

@@ -10,9 +10,15 @@ import type { EtcdStore } from '#core/etcd/etcdStore';
 import { numberText } from '#report/messageText';
 import type { ReportSection, ReportView } from '#report/reportView';
 import type { Level } from '#report/verdict';
+import type { KeyPlan } from './keys/plans/keyPlan';
 import type { UndoableWrite } from './keys/shared/undoableWrite';
 import type { ClusterSource } from './source';
 import { type ChangeExtent, type ChangeTarget, textToType, typingPrompt } from './typedConfirmation';
+
+interface ConsequenceSection extends ReportSection {
+  /** True for the first keys of the plan. It is for a dialog, which has no room for the table. */
+  readonly isExcerpt?: true;
+}
 
 /** The question that a person answers before a change. */
 export interface ChangeQuestion {
@@ -21,7 +27,7 @@ export interface ChangeQuestion {
   /** A verb that names the effect: "Delete 12 Keys". */
   readonly confirmLabel: string;
   /** What is created, overwritten and deleted; what is omitted and why; what can be undone. Never contains values. */
-  readonly consequences: readonly ReportSection[];
+  readonly consequences: readonly ConsequenceSection[];
   /** What a person must type in addition to the answer. */
   readonly mustType?: string | undefined;
   /** The sentence that asks for `mustType`. */
@@ -70,6 +76,14 @@ export interface ApplyContext extends ChangeControl {
 export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> extends ChangeQuestion {
   /** What `apply` does. Never contains values. */
   readonly effects?: readonly ChangeEffect[];
+  /** What it does to each key. Absent unless it changes keys. */
+  readonly plan?: KeyPlan | undefined;
+  /** What it lacks of the request, as the sentences that its outcome repeats. */
+  readonly omissions?: readonly string[];
+  /** True if it leaves out keys that it cannot write, so that it cannot be written completely or not at all. */
+  readonly isPartial?: boolean;
+  /** True if it is refused only because keys are not in the expected state, which a script can tell from an error. */
+  readonly isUnmet?: boolean;
   /**
    * True if there is no `apply` because the change is not possible or not safe. That is a failure, unlike having
    * nothing to do.
@@ -113,6 +127,8 @@ export interface ChangeOutcome {
   /** The keys that can have changed. */
   readonly changed?: readonly KeyRange[];
   readonly undo?: UndoableWrite | undefined;
+  /** The revisions of a change of several keys, which `revert` takes back. */
+  readonly revisions?: Iterable<bigint>;
   /** Set if nothing was written, because the consequences are no longer those of the question. */
   readonly changedQuestion?: ClusterChange;
   /** Continues a change that an outage has interrupted. The outcome of `resume` includes this outcome. */
@@ -147,7 +163,10 @@ export function questionOf(target: ChangeTarget, { lines, list, extent, ...texts
   const marked = lines.flatMap(line => (typeof line === 'object' ? [line.routine] : []));
   return {
     ...texts,
-    consequences: presentItems([section(l10n.t('Consequences'), all), list && section(list.title, listed)]),
+    consequences: presentItems([
+      section(l10n.t('Consequences'), all),
+      list && { ...section(list.title, listed), isExcerpt: true as const },
+    ]),
     ...(marked.length > 0 && { routineLines: new Set(presentItems([...marked, ...listed])) }),
     mustType: textToType(target, extent),
     typingPrompt: typingPrompt(target, extent),
@@ -161,6 +180,10 @@ export function noChange(...reasons: Lines): ClusterChange<never> {
 
 export function refusedChange(...reasons: Lines): ClusterChange<never> {
   return { ...noChange(...reasons), isRefused: true };
+}
+
+export function unmetChange(...reasons: Lines): ClusterChange<never> {
+  return { ...refusedChange(...reasons), isUnmet: true };
 }
 
 /** The `report` of every capability whose effect is `changes`. */

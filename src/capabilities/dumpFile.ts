@@ -8,6 +8,7 @@ import { decodeTextFile, isUtf16 } from '#core/base/textFile';
 import { type DumpOptions, dumpFormats, type KeyDump, maxDumpBytes } from '#core/inspection/keyDump';
 import { fileFormatOf } from '#core/snapshot/fileFormat';
 import { field, inTerminal } from './capability';
+import { isPlanFile } from './fileKinds';
 
 /** The input fields for `DumpOptions`. */
 export const dumpFields = () => ({
@@ -68,6 +69,9 @@ const loadParser = () => import('#core/inspection/parseDump');
 function describeFile(error: unknown, start: Uint8Array, path: string | undefined): unknown {
   if (!isEtcdscopeError(error)) {
     return error;
+  }
+  if (isPlanFile(start)) {
+    return new EtcdscopeError('dump.unsupported', { path, format: 'plan' });
   }
   const binaryFormat = error.facts.format === 'binary' ? nameBinaryFormat(start) : undefined;
   return new EtcdscopeError(error.code, { ...error.facts, ...(binaryFormat && { format: binaryFormat }), path });

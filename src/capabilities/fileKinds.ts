@@ -16,6 +16,7 @@ export const copyKinds = ['objects', 'etcdctlJson', 'credentials'] as const;
 export type FileKind =
   | ExportKind
   | (typeof copyKinds)[number]
+  | 'plan'
   | 'snapshot'
   | 'database'
   | 'archive'
@@ -69,6 +70,9 @@ function recognizeText(start: string, { format }: PackedFormat): FileKind {
   if (format === 'increments' || format === 'encrypted') {
     return format === 'increments' ? 'database' : 'archive';
   }
+  if (start.startsWith('{"etcdscopePlan":')) {
+    return 'plan';
+  }
   // Version 1 of the format wrote only the field `incomplete` if it found no keys.
   if (/^\{"(?:key(?:Base64)?":"[^\n]*?","value(?:Base64)?":"|incomplete":\[)/.test(start)) {
     return 'jsonLines';
@@ -108,4 +112,9 @@ function recognizeCopy(body: string): FileKind | undefined {
   }
   const isEmptyList = /^(?:items:| {2}"items":) \[\s*\]/m.test(body);
   return isEmptyList ? undefined : 'objects';
+}
+
+/** Returns true for the first bytes of a file that `--save-plan` has written. */
+export function isPlanFile(start: Uint8Array): boolean {
+  return decodeTextFile(start.subarray(0, 64), { isLossy: true }).startsWith('{"etcdscopePlan":');
 }

@@ -63,8 +63,16 @@ const list = {
   'snapshot schedule': entry(backups, 'backupScheduleCapability'),
   // Not for agents: the answer "already has this value" would confirm a guessed secret.
   put: entry(keys, 'putCapability'),
+  // Not for agents: it opens an editor.
+  edit: entry(keys, 'editCapability'),
   delete: entry(keys, 'deleteCapability', 'etcd_prepare_change'),
+  copy: entry(keys, 'copyCapability', 'etcd_prepare_change'),
+  move: entry(keys, 'moveCapability', 'etcd_prepare_change'),
+  // Not for agents: the number of keys that have a text would confirm a guessed secret.
+  replace: entry(search, 'replaceCapability'),
   import: entry(keys, 'importCapability'),
+  apply: entry(keys, 'applyCapability'),
+  revert: entry(keys, 'revertCapability', 'etcd_prepare_change'),
   restore: entry(recovery, 'restoreCapability', 'etcd_prepare_change'),
   'free-space': entry(maintenance, 'freeSpaceCapability', 'etcd_prepare_change'),
   compact: entry(maintenance, 'compactCapability', 'etcd_prepare_change'),

@@ -9,7 +9,7 @@ import { copyKinds, type ExportKind, type FileKind, type KnownFile, recognizeFil
  * A `report` can also be a list. `rawKeys` is a list that can have any bytes, as a `value` can. A `range` has keys with
  * their values, and is empty only if none was found.
  */
-export type OutputKind = ExportKind | 'snapshot' | 'archive' | 'report' | 'rawKeys' | 'value' | 'range';
+export type OutputKind = ExportKind | 'plan' | 'snapshot' | 'archive' | 'report' | 'rawKeys' | 'value' | 'range';
 
 /** What each output replaces. A corrupted snapshot is `binary`. */
 const replacedKinds: Readonly<Record<OutputKind, readonly FileKind[]>> = {
@@ -17,6 +17,7 @@ const replacedKinds: Readonly<Record<OutputKind, readonly FileKind[]>> = {
   yaml: ['yaml'],
   script: ['script'],
   manifests: ['manifests'],
+  plan: ['plan'],
   snapshot: ['snapshot', 'binary', 'table', 'text'],
   archive: ['archive', 'table', 'text'],
   report: ['table', 'text'],

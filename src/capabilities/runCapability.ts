@@ -9,7 +9,7 @@ import { longReplaySentence } from '#report/longReplaySentence';
 import { Answer } from './answer';
 import { auditLogNotes } from './auditLogNotes';
 import type { BackupAccess } from './backups/check/backupAccess';
-import type { Capability, Medium, NodeFindings, RunnerContext, Sources } from './capability';
+import type { Capability, EditedFile, Medium, NodeFindings, RunnerContext, Sources } from './capability';
 import { Completeness, rangesOfInput } from './completeness';
 import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/shared/atRestValues';
@@ -47,6 +47,8 @@ export interface Host {
   readPipe(maxBytes: number): Promise<Uint8Array | undefined>;
   /** Returns undefined if nobody can be asked. */
   askNewPassword(user: string, configuration: Source['configuration']): Promise<string | undefined>;
+  /** See `RunContext.editText`. */
+  editText(content: Uint8Array, ending: string): Promise<EditedFile | undefined>;
   /** Returns undefined if the reader of the answer may see secrets. */
   createConcealer(source: Source): Concealer | undefined;
 }
@@ -156,6 +158,7 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
     examineNodes: host.examineNodes,
     readPipe: host.readPipe,
     askNewPassword: host.askNewPassword,
+    editText: host.editText,
     ...(source && (await openValues(capability, use(source), host))),
   };
   if (source && isRecord(typedInput)) {

@@ -1,20 +1,30 @@
+import { stripVTControlCharacters } from 'node:util';
 import type { AnyCapability } from '#capabilities/capability';
 import type { ChangeControl, ChangeOutcome, ClusterChange } from '#capabilities/clusterChange';
 import { interruptedProgress } from '#capabilities/keys/interruptedProgress';
+import { asSavedPlan, atomicChange } from '#capabilities/keys/plans/atomicChange';
+import { planOf } from '#capabilities/keys/plans/keyPlan';
+import { savePlan } from '#capabilities/keys/plans/savePlan';
+import { writableCluster } from '#capabilities/keys/shared/changedCluster';
+import type { OutputFile } from '#capabilities/outputFile';
+import type { ClusterSource, Source } from '#capabilities/source';
 import { presentItems } from '#core/base/collections';
 import { shellWord } from '#core/base/shellQuoting';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import { interruptedChanges } from '#core/writes/changeJournal';
+import { formatRevisions } from '#core/writes/revisionList';
 import { shortened, textLanguage } from '#report/messageText';
 import type { AnyReport, Prose, ReportSection } from '#report/reportView';
 import { dateTimeText } from '#report/timeText';
 import { levelSymbols } from '#report/verdictLevels';
 import { jsonText } from '#report/writers/dataFormats';
-import { markdownOfReport } from '#report/writers/reportMarkdown';
-import { terminalText, textOfReport, textOfSection } from '#report/writers/reportText';
+import { terminalText, textOfSection } from '#report/writers/reportText';
 import { grantWriter } from '#sources/protection/admitChange';
+import { planData, printPlan } from './printPlan';
+import { commandOnSameCluster } from './sameCluster';
 import { exitCodes, type Session } from './session';
 import { readEntries } from './sourceOptions';
+import { UsageError } from './terminal';
 
 const repeatAdvice = 'To finish the change, repeat its command. That is safe: it skips what is done.';
 
@@ -22,6 +32,12 @@ interface Answers {
   readonly output: string;
   readonly yes?: boolean;
   readonly all?: unknown;
+  readonly atomic?: boolean;
+  readonly includeSecrets?: boolean;
+  /** The file of `--save-plan`. */
+  readonly planFile?: OutputFile | undefined;
+  /** What the command has opened. */
+  readonly source: Source;
   /** Prints the keys of the change as they were at a revision. */
   readonly printPrevious?: ((revision: bigint) => Promise<void>) | undefined;
 }
@@ -29,38 +45,49 @@ interface Answers {
 /** Makes a change if the options or the person at the terminal confirm it. Returns the exit code. */
 export async function applyChange(
   capability: AnyCapability,
-  change: ClusterChange,
+  planned: ClusterChange,
   { signal, progress, warn }: ChangeControl,
   answers: Answers,
   session: Session,
 ): Promise<number> {
   const { terminal, options, isJson } = session;
+  const change = answers.atomic ? await atomicChange(planned, { signal }) : planned;
   const { mustType, apply } = change;
   const report = capability.report(change);
   const isRefused = !apply && report.verdict.level === 'bad';
+  if (answers.planFile && !isRefused) {
+    return saveInTerminal(change, report, { ...answers, planFile: answers.planFile }, session);
+  }
   const approval = await obtainApproval(change, report, answers, session);
   let outcome: ChangeOutcome | undefined;
   if (terminal.failure) {
     terminal.warn('Nothing was changed.');
     return exitCodes.error;
   }
+  // With --yes, nobody reviews the rows, which can be a million.
+  const rows = isJson && (approval !== 'given' || answers.all) ? await planData(change, session.signal) : undefined;
   if (apply && approval === 'given') {
     session.isChanging = true;
     const request = { readEntries: () => readEntries(options), isConfirmedForProduction: mustType !== undefined };
     outcome = await apply({ signal, progress, warn, writer: cluster => grantWriter(cluster, request) });
   }
   if (isJson) {
-    await terminal.write(formatChangeAsJson(change, isRefused, outcome));
+    await terminal.write(formatChangeAsJson(change, { isRefused, rows, outcome }));
   }
   if (outcome) {
     const code = await reportOutcome(outcome, isSimple(change), session);
+    const revisions = formatRevisions(outcome.revisions ?? []);
+    if (revisions !== '' && (change.plan?.count ?? 0) > 1 && !isJson) {
+      terminal.warn(`To take this back: ${commandOnSameCluster(`revert ${revisions}`, session)}`);
+    }
     if (outcome.undo) {
       await answers.printPrevious?.(outcome.undo.revision - 1n);
     }
     return code;
   }
   if (!apply) {
-    return isRefused ? exitCodes.error : exitCodes.good;
+    const ofRefusal = change.isUnmet ? exitCodes.failed : exitCodes.error;
+    return isRefused ? ofRefusal : exitCodes.good;
   }
   if (approval === 'declined') {
     terminal.warn('Nothing was changed.');
@@ -73,36 +100,73 @@ export async function applyChange(
   return options.dryRun ? exitCodes.good : exitCodes.error;
 }
 
+/** Prints a plan, and writes it to its file. One without rows replaces an earlier plan too. Returns the exit code. */
+async function saveInTerminal(
+  change: ClusterChange,
+  report: AnyReport,
+  answers: Answers & { readonly planFile: OutputFile },
+  session: Session,
+): Promise<number> {
+  const { terminal, options, isJson, signal } = session;
+  const { planFile, source, atomic: isAtomic = false, includeSecrets = false } = answers;
+  const plan = change.apply ? change.plan : planOf(await writableCluster(source as ClusterSource, { signal }), []);
+  if (!plan || plan.inexactReason) {
+    throw new UsageError(`This change cannot be saved as a plan. ${plan?.inexactReason ?? ''}`.trim());
+  }
+  if (!options.dryRun) {
+    await savePlan(plan, planFile, { title: change.question, isAtomic, includeSecrets, signal });
+  }
+  const saved = { ...change, plan: await asSavedPlan(plan, { signal }) };
+  if (isJson) {
+    await terminal.write(formatChangeAsJson(saved, { isRefused: false, rows: await planData(saved, signal) }));
+  } else {
+    await printPlan(saved, withoutQuestion(report), answers, session, text => terminal.print(text));
+  }
+  const command = commandOnSameCluster(`apply ${shellWord(planFile.path)}`, session);
+  terminal.warn(
+    options.dryRun
+      ? '\nNo plan was saved, because of --dry-run.'
+      : `\nNothing was changed. To apply the plan: ${command}`,
+  );
+  return change.omissions?.length ? exitCodes.failed : exitCodes.good;
+}
+
 /** Prints what must be read before a change, and asks if that is necessary and possible. */
 async function obtainApproval(
   change: ClusterChange,
   report: AnyReport,
-  { output, yes, all }: Answers,
-  { terminal, options, isJson, signal }: Session,
+  answers: Answers,
+  session: Session,
 ): Promise<'given' | 'declined' | 'missing'> {
+  const { output, yes } = answers;
+  const { terminal, options, isJson, signal } = session;
   const { mustType, apply } = change;
   const lacksText = mustType !== undefined && !options.confirm?.includes(mustType);
   const isPossible = apply !== undefined && !options.dryRun;
   const isGiven = isPossible && yes === true && !lacksText;
   // `--yes` says that nobody is there to answer, as in a script that runs with a terminal.
   const asks = isPossible && !yes && terminal.canAsk;
-  const textOptions = { ...terminal.text, showsAll: all === true, keepsColumns: true, hasFacts: false };
-  const plan = isGiven ? withoutQuestion(report) : report;
-
-  if (isGiven && isSimple(change) && output === 'table') {
+  if (isGiven && isSimple(change) && output === 'table' && !answers.all) {
     listWarnings(change).forEach(terminal.warn);
   } else if (!isJson && (!asks || process.stdout.isTTY)) {
     // A plan that is asked about goes where the person sees it, and not into `id=$(etcdscope lease grant 60)`.
-    await terminal.print(output === 'markdown' ? markdownOfReport(report) : textOfReport(plan, textOptions));
+    const isPlain = isGiven && output !== 'markdown';
+    await printPlan(change, isPlain ? withoutQuestion(report) : report, answers, session, text => terminal.print(text));
   }
   if (!asks || terminal.failure) {
     return isGiven ? 'given' : 'missing';
   }
   const isPlanOnScreen = !isJson && process.stdout.isTTY;
-  const paragraphs = isPlanOnScreen ? [] : [textOfReport(report, { ...textOptions, hasColors: false }).trimEnd()];
+  let text = '';
   if (isPlanOnScreen) {
     await terminal.print('\n');
+  } else {
+    const collect = async (part: string) => {
+      text += stripVTControlCharacters(part);
+    };
+    await printPlan(change, report, { ...answers, output: 'table' }, session, collect);
   }
+  const paragraphs = isPlanOnScreen ? [] : [text.trimEnd()];
   const isConfirmed = lacksText
     ? await terminal.confirmByTyping(paragraphs, mustType, signal)
     : await terminal.confirm(paragraphs, change.question, signal);
@@ -133,17 +197,22 @@ function listLines(sections: readonly ReportSection[]): readonly string[] {
 
 function formatChangeAsJson(
   { question, consequences, effects = [], mustType }: ClusterChange,
-  isRefused: boolean,
-  outcome: ChangeOutcome | undefined,
+  {
+    isRefused,
+    rows,
+    outcome,
+  }: { readonly isRefused: boolean; readonly rows: object | undefined; readonly outcome?: ChangeOutcome },
 ): string {
-  const { level = 'information', sentence, note, lease, undo } = outcome ?? {};
+  const { level = 'information', sentence, note, lease, undo, revisions } = outcome ?? {};
+  const written = formatRevisions(revisions ?? []) || undefined;
   return jsonText({
     question,
     consequences: effects,
+    plan: rows,
     notes: listLines(consequences),
     mustType,
     isRefused,
-    outcome: outcome ? { level, sentence, note, lease, revision: undo?.revision } : null,
+    outcome: outcome ? { level, sentence, note, lease, revision: undo?.revision, revisions: written } : null,
   });
 }
 

@@ -30,7 +30,6 @@ import { htmlOfReport } from '#report/writers/reportHtml';
 import { junitOfReport } from '#report/writers/reportJunit';
 import { markdownOfReport } from '#report/writers/reportMarkdown';
 import type { DigestTiming } from '#sources/openFileSource';
-import { applyChange, reportInterrupted } from './applyInTerminal';
 import { checkOutputs } from './checkOutputs';
 import { refuseConvertedArguments } from './convertedArguments';
 import { areDataDirectories, collectDiagnostics, openNamedNodes } from './diagnostics';
@@ -55,6 +54,9 @@ interface Options extends Readonly<Record<string, unknown>> {
   readonly failOn?: 'warning' | 'error';
   readonly yes?: boolean;
   readonly prevKv?: boolean;
+  readonly atomic?: boolean;
+  readonly savePlan?: string;
+  readonly includeSecrets?: boolean;
   readonly from?: readonly string[];
   readonly auditLog?: readonly string[];
 }
@@ -121,6 +123,13 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
       '-y, --yes',
       'Makes the change without a question. Without it, a terminal asks, and a script only gets the plan. Production and many keys also require --confirm.',
     );
+    if (capability.changesKeys) {
+      command
+        .option('--all', 'Lists each key of the plan, also among many with the same change.')
+        .option('--atomic', 'Writes all keys in one revision, or none. Refuses what does not fit into a transaction.')
+        .option('--save-plan <file>', 'Changes nothing, and writes the plan to a private file, for etcdscope apply.')
+        .option('--include-secrets', 'With --save-plan, also saves secrets that the keys do not have yet.');
+    }
     if (capability.hasPreviousValues) {
       command.option('--prev-kv', 'Afterwards, prints the keys and values as they were before.');
     }
@@ -167,7 +176,7 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
     const files = [...(takesList ? [] : args.slice(positional.length)), ...wal, ...snapshot];
     const isJoined = args !== command.args && naming !== 'query';
     const start = async () => {
-      const { out, output: format = '', from = [], auditLog = [] } = options;
+      const { savePlan, out = savePlan, output: format = '', from = [], auditLog = [] } = options;
       const inputs = [...files, ...[from].flat(), ...auditLog];
       const outFile = await checkOutputs(capability, { options: session.options, values, files: inputs, out, format });
       const invocation = { options, values, files, isJoined, session, outFile };
@@ -179,10 +188,14 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
       } catch (error) {
         await recordFailure(capability, error, invocation);
         throw error;
+      } finally {
+        if (session.editedFile !== undefined) {
+          session.terminal.warn(`The edited text is kept in ${session.editedFile}`);
+        }
       }
     };
     // The protection slows down every promise in Node 20, so a command without an output file does not get it.
-    const hasOutputs = capability.effect === 'writesFile' || options.out !== undefined;
+    const hasOutputs = capability.effect === 'writesFile' || (options.out ?? options.savePlan) !== undefined;
     session.exitCode = hasOutputs ? await withProtectedOutputs(start) : await start();
   });
 }
@@ -199,10 +212,16 @@ function refuseUnusedOutputOptions(command: Command, { streams }: AnyCapability,
 }
 
 /** @throws UsageError for arguments that commander accepts, but that cannot be meant. */
-function checkArguments({ input }: AnyCapability, { args }: Command, options: Options): void {
+function checkArguments({ input, changesKeys }: AnyCapability, { args }: Command, options: Options): void {
   const positional = Object.values(input.fields).filter(({ isArgument }) => isArgument);
   const takesName = positional.length === 1 && positional[0]?.naming !== undefined;
   const compares = positional[0]?.type === 'source';
+  if (changesKeys && options.includeSecrets && options.savePlan === undefined) {
+    throw new UsageError('--include-secrets requires --save-plan.');
+  }
+  if (options.prevKv && options.savePlan !== undefined) {
+    throw new UsageError('--prev-kv cannot be combined with --save-plan.');
+  }
   if (!('prevKv' in input.fields) && options.prevKv && options.output !== 'table') {
     throw new UsageError('--prev-kv prints text, so it cannot be combined with a different format.');
   }
@@ -409,6 +428,7 @@ async function openSource(capability: AnyCapability, { options, files, session }
     terminal.warn('Possibly stale: this is read from one member, without a quorum.');
   }
   if (effect === 'changes' && source.store) {
+    const { reportInterrupted } = await import('./applyInTerminal');
     // If the cluster cannot be read, the capability reports that.
     await reportInterrupted(source.store, session, !options.yes || session.options.dryRun === true).catch(
       () => undefined,
@@ -475,9 +495,16 @@ async function answer(
   // Before a change is confirmed, because settings without connections protect no cluster.
   await session.reportUnusedFiles();
   if (capability.effect === 'changes') {
+    const { applyChange } = await import('./applyInTerminal');
     const change = found.result as ClusterChange;
     const printPrevious = (revision: bigint) => printPreviousValues(opened as Source, change, revision, host, session);
-    const answers = { ...options, output, printPrevious: options.prevKv ? printPrevious : undefined };
+    const answers = {
+      ...options,
+      output,
+      source: opened as Source,
+      planFile: invocation.outFile,
+      printPrevious: options.prevKv ? printPrevious : undefined,
+    };
     return applyChange(capability, change, host, answers, session);
   }
   return printAnswer(capability, found, invocation);
@@ -543,7 +570,7 @@ async function recordFailure(
   error: unknown,
   { outFile, options, session }: Invocation,
 ): Promise<void> {
-  if (outFile && !session.options.dryRun) {
+  if (outFile && !session.options.dryRun && capability.effect !== 'changes') {
     const failure = await session.describeFailure(error);
     if (await replaceOldReport(outFile, capability, options.output ?? '', failure)) {
       session.terminal.warn(`Deleted the earlier ${shortened(outFile.path)}, so that it is not taken for the result.`);

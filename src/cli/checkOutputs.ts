@@ -21,6 +21,7 @@ export interface NamedFiles {
   readonly values: Readonly<Record<string, unknown>>;
   /** The files after its arguments, and those of options that are no input fields. */
   readonly files: readonly string[];
+  /** The file of `--out`, or of `--save-plan`. */
   readonly out: string | undefined;
   /** The value of `--output`. */
   readonly format: string;
@@ -64,7 +65,7 @@ export async function checkOutputs(
     ...(isWriting ? [] : ofType('file')),
   ];
   const used = await Promise.all(read.flatMap(path => (path ? realPath(path) : [])));
-  const kindOfOut = (streams?.[format] && kindOfStream?.(format, values)) ?? 'report';
+  const kindOfOut = (streams?.[format] && kindOfStream?.(format, values)) ?? (effect === 'changes' ? 'plan' : 'report');
   let outFile: OutputFile | undefined;
   for (const path of written) {
     await checkReplaceable(resolve(path)).catch(error => Promise.reject(asUnwritable(path, error)));

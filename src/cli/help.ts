@@ -39,9 +39,17 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly string[]>
   },
   'Change keys': {
     put: ['/app/config on --yes', 'deploy/web -n shop --file web.yaml --yes'],
+    edit: ['/app/config', 'deploy/web -n shop'],
+    copy: ['/app/ /app2/ --prefix --dry-run', '/app/ /app3/ --prefix --from backup.db --save-plan plan.jsonl'],
+    move: ['/app/ /app2/ --prefix --dry-run', '/app/config /app/settings --dry-run'],
+    replace: ['db.old db.new --prefix /app/ --dry-run', 'db.old db.new --prefix /app/ --atomic --yes'],
     delete: ['cm/app-config -n shop --yes', '/app/ --prefix --dry-run'],
-    restore: ['cm/app-config -n shop --yes', 'ns/shop --from backup.db --dry-run'],
     import: ['keys.jsonl --dry-run', 'keys.jsonl --yes'],
+  },
+  'Apply or undo': {
+    apply: ['plan.jsonl --dry-run', 'plan.jsonl --yes'],
+    revert: ['500-510,520 --dry-run', '500-510 --prefix /app/ --from backup.db --dry-run'],
+    restore: ['cm/app-config -n shop --yes', 'ns/shop --from backup.db --dry-run'],
   },
   'Back up': {
     'snapshot save': ['today.db', 'today.db --member member1 --overwrite'],

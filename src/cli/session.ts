@@ -86,6 +86,8 @@ export class Session {
   hasRest = false;
   /** True once the command has begun to write to a cluster. */
   isChanging = false;
+  /** The file with a text that the user has edited, until it is saved. */
+  editedFile: string | undefined;
   exitCode: number = exitCodes.good;
 
   constructor() {

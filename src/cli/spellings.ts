@@ -312,10 +312,17 @@ export const spellings: Readonly<Record<string, Spelling>> = {
   'role delete': { command: 'access delete-role' },
   'role grant-permission': { command: 'access grant', adjust: withPermission, options: { '--from-key': fromKey } },
   'role revoke-permission': { command: 'access revoke', adjust: withRangeEnd, options: { '--from-key': fromKey } },
-  txn: { refused: 'run transactions with txn' },
+  txn: {
+    refused:
+      'run transactions with txn. put and delete take --if-revision, put also --if-absent, and a change of several keys --atomic',
+  },
+  cp: { command: 'copy' },
+  mv: { command: 'move' },
+  rename: { command: 'move', refused: 'have rename' },
+  undo: { refused: 'have undo. The command revert takes back the writes of some revisions' },
   lock: { refused: 'take locks with lock. The command locks lists who holds them' },
   elect: { refused: 'take part in elections with elect. The command locks lists their leaders' },
-  'make-mirror': { refused: 'mirror a cluster with make-mirror. The commands export and import copy keys once' },
+  'make-mirror': { refused: 'mirror a cluster with make-mirror. The command copy --from copies keys once' },
   check: { refused: 'run the benchmarks of check. The command health checks a cluster without loading it' },
   downgrade: { refused: 'downgrade a cluster' },
   // The commands of etcdctl 2.
@@ -326,8 +333,11 @@ export const spellings: Readonly<Record<string, Spelling>> = {
   backup: { refused: 'have backup, which belongs to etcd 2. The command snapshot save makes a backup' },
   // The other commands of kubectl.
   describe: { command: 'why', refused: 'have describe. The command why explains the state of an object' },
-  edit: { refused: 'have edit. Save the object with get -o yaml, and write it with put --file' },
-  apply: { refused: 'have apply. The command put --file writes one object' },
+  apply: {
+    options: {
+      '-f, --filename=': refuse('apply manifests. put --file writes one object, and apply FILE a saved plan'),
+    },
+  },
   'api-resources': { refused: 'have api-resources. The command list /registry/ shows the types that are stored' },
 };
 

@@ -1,5 +1,6 @@
 import type { Host } from '#capabilities/runCapability';
 import { examineNodes, findAuditLog } from './diagnostics';
+import { editInEditor } from './externalEditor';
 import type { Session } from './session';
 import { type Terminal, UsageError } from './terminal';
 
@@ -41,6 +42,7 @@ export function createTerminalHost(session: Session, { title, values, auditLogs 
       await session.guardPassword(configuration, user);
       return askNewPassword(terminal, user);
     },
+    editText: (content, ending) => editInEditor(session, content, ending),
     createConcealer: () => undefined,
   };
 }

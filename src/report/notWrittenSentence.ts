@@ -61,6 +61,8 @@ function nameKind(kind: string | undefined): string {
       return l10n.t('an export of keys in JSON Lines');
     case 'yaml':
       return l10n.t('an export of keys in YAML');
+    case 'plan':
+      return l10n.t('a saved plan');
     case 'script':
       return l10n.t('an exported script');
     case 'manifests':

@@ -17,6 +17,7 @@ export function createTestHost(host: Partial<Host> = {}): Host {
     openBackups: nothing,
     readPipe: nothing,
     askNewPassword: nothing,
+    editText: nothing,
     createConcealer: () => undefined,
     ...host,
     signal: host.signal ?? new AbortController().signal,

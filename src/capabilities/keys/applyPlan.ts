@@ -5,6 +5,7 @@ import type { AppliedChange } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
 import type { ChangePlan, PlannedChange } from '#core/writes/changePlan';
 import { continueChanges } from '#core/writes/continueChanges';
+import { revisionsOf } from '#core/writes/revisionList';
 import { keysText, numberText } from '#report/messageText';
 import type { ApplyContext, ChangeOutcome, ClusterChange } from '../clusterChange';
 import { outcomeSentences } from './outcomeSentences';
@@ -70,6 +71,7 @@ export function applyingPlan(
       logLine: `Wrote or deleted ${count} of ${all} keys on ${connectionId}`,
       changed: [range],
       undo: canUndo(plan.changes) ? writeOf(changes, range) : undefined,
+      revisions: revisionsOf(changes),
       resume: canResume ? context => apply(context, decided) : undefined,
     };
   };

@@ -7,9 +7,11 @@ import { type Capability, field, inputOf } from '../capability';
 import { type ClusterChange, changeReport, noChange, refusedChange } from '../clusterChange';
 import { optionName } from '../commandText';
 import { nameField, namespaceFields, objectField } from '../nameFields';
+import { findOption, refuseOptions } from '../refuseOptions';
 import { listedDeletion } from './listedDeletion';
 import { writableCluster } from './shared/changedCluster';
 import { keyDeletion, prefixDeletion } from './shared/deletionChanges';
+import { ifRevisionField, withCondition } from './writeCondition';
 
 const input = inputOf({
   key: nameField('change', objectField().description),
@@ -21,6 +23,7 @@ const input = inputOf({
     ),
     takesPipe: true,
   },
+  ifRevision: ifRevisionField(),
 });
 
 export const deleteCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
@@ -28,9 +31,11 @@ export const deleteCapability: Capability<'cluster', ShapeType<typeof input>, Cl
   description: l10n.t('Deletes a key, all keys with a prefix, or the keys of a list.'),
   needs: 'cluster',
   effect: 'changes',
+  changesKeys: true,
   hasPreviousValues: true,
   input,
-  run: async (source, { key: typed, prefix, keysFrom }, context) => {
+  run: async (source, { key: typed, prefix, keysFrom, ifRevision }, context) => {
+    refuseOptions({ prefix, keysFrom }, ['prefix', 'keysFrom'], findOption({ ifRevision }, ['ifRevision']));
     const cluster = await writableCluster(source, context);
     if (keysFrom !== undefined && typed === undefined && !prefix) {
       return listedDeletion(cluster, keysFrom, context);
@@ -45,13 +50,15 @@ export const deleteCapability: Capability<'cluster', ShapeType<typeof input>, Cl
     }
     const key = keyFromInput(typed);
     const current = await readKey(cluster.store, key);
-    // kubectl fails for a missing object, and etcdctl succeeds for a missing key.
-    if (!current && context.named?.kind === 'object') {
-      throw new EtcdscopeError('key.notFound', { key: typed });
-    }
-    return current
-      ? keyDeletion(cluster, current)
-      : noChange(l10n.t('Nothing was deleted: {0} does not exist.', quoted(key)));
+    return withCondition(cluster, { key, current, revision: ifRevision }, guarded => {
+      // kubectl fails for a missing object, and etcdctl succeeds for a missing key.
+      if (!current && context.named?.kind === 'object') {
+        throw new EtcdscopeError('key.notFound', { key: typed });
+      }
+      return current
+        ? keyDeletion(guarded, current)
+        : noChange(l10n.t('Nothing was deleted: {0} does not exist.', quoted(key)));
+    });
   },
   report: change => changeReport(deleteCapability.title, change),
 };

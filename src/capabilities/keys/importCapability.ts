@@ -42,6 +42,7 @@ export const importCapability: Capability<'cluster', ShapeType<typeof input>, Cl
   description: l10n.t('Writes the keys of a file, and deletes nothing.'),
   needs: 'cluster',
   effect: 'changes',
+  changesKeys: true,
   input,
   run: async (source, { file, format, partial, newLeases, ttl, ...options }, context) => {
     const cluster = await writableCluster(source, context);

@@ -1,8 +1,11 @@
 /** The capabilities of this subject, and what `src/vscode/keys` uses of their parts. */
+export { copyCapability, moveCapability } from './copyCapabilities';
 export { deleteCapability } from './deleteCapability';
+export { editCapability } from './edit/editCapability';
 export { importCapability, importTexts, readImportedFile } from './importCapability';
 export { interruptedProgress } from './interruptedProgress';
-export { type KeyWrites, keyWrites, maxWrittenBytes, type WritingOptions, type WritingTexts } from './keyWrites';
+export { keyCopies } from './keyCopies';
+export { keyWrites, type WritingOptions, type WritingTexts } from './keyWrites';
 export {
   grantLeaseCapability,
   leasesCapability,
@@ -11,10 +14,12 @@ export {
   renewLeaseCapability,
   revokeLeaseCapability,
 } from './leaseCapabilities';
-export { type LeaseTimes, leaseWords } from './leaseNotes';
 export { planLockRelease } from './lockRelease';
 export { locksCapability } from './locksCapability';
+export { applyCapability } from './plans/applyCapability';
 export { recoveryNote } from './recoveryNote';
+export { revertCapability } from './revert/revertCapability';
+export { withFirstRows } from './shared/planTables';
 export { putCapability } from './shared/putCapability';
 export { leaseChange, parseTimeToLive } from './shared/timeToLive';
 export { type UndoOutcome, undoChange } from './undoChange';

@@ -22,13 +22,17 @@ import type { ChangeOverride } from '../clusterChange';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
 import { describeWrite } from '../describeWrite';
 import { valueCodec } from '../encryption/shared/connectionCodec';
+import type { ValueOrigin } from '../values/openedWrite';
 import type { PlanTexts } from './applyPlan';
 import { hostNotes } from './hostNotes';
+import { describeKeptSecrets, findOverwrittenSecrets, overwriteSecrets } from './keptSecrets';
 import { type LeaseTimes, leaseWords, missingLeasesText } from './leaseNotes';
 import { applyWithNewLeases, findReplacedLeases, type NewLeaseOptions, offerNewLeases, planLeases } from './newLeases';
+import { actionOf, planOf } from './plans/keyPlan';
 import { createdLocksLine, heldText, takenOverText, takeOver } from './runningProcesses';
 import { type ChangedCluster, undoLine } from './shared/changedCluster';
-import { bypassLine, connectionLine, maxListedKeys } from './shared/changeLines';
+import { bypassLine, connectionLine, kubernetesLine, maxListedKeys } from './shared/changeLines';
+import { containerRefusal } from './shared/containerRefusal';
 import { emptiedText, ownerlessText, recreatedText } from './shared/omittedObjects';
 import { writesOfPlan } from './shared/plannedWrites';
 import { canUndo } from './shared/undoableWrite';
@@ -59,25 +63,21 @@ export interface WritingOptions extends RunContext, Pick<GateOptions, 'skipValid
   readonly overwriteLeased?: boolean | undefined;
   /** Without it, a key whose lease does not exist is not written. */
   readonly newLeases?: NewLeaseOptions | undefined;
+  /** True to skip the keys whose secrets would be overwritten. */
+  readonly keepsSecrets?: boolean | undefined;
+  /** Default: `copied`. */
+  readonly origin?: ValueOrigin | undefined;
 }
 
-export interface KeyWrites extends ClusterChange {
-  /** The data of a preview: the changes, and the lines of the question that summarize them. */
-  readonly planned?: {
-    readonly changes: readonly PlannedChange[];
-    readonly leases: LeaseTimes;
-    readonly summary: readonly string[];
-  };
-}
-
-/** Returns the change that writes many keys. It deletes nothing. */
+/** Returns the change that writes many keys. A desired key without a value is deleted. */
 export async function keyWrites(
   cluster: ChangedCluster,
   desired: readonly DesiredKey[],
   texts: WritingTexts,
   options: WritingOptions,
-): Promise<KeyWrites> {
+): Promise<ClusterChange> {
   const { signal, typeOf = () => undefined, overwriteLeased = false, newLeases, skipValidation } = options;
+  const { keepsSecrets, origin = 'copied' } = options;
   const { configuration, store } = cluster;
   const all = await planChanges(store, desired, { signal });
   const replaced = newLeases && (await findReplacedLeases(store, all.changes, newLeases, { signal }));
@@ -93,11 +93,26 @@ export async function keyWrites(
   const isHeld = ({ key, before }: PlannedChange) => isLockHeldByOther(before, formerLeases.get(keyText(key)));
   const held = all.changes.filter(isHeld).map(({ key }) => key);
   const omitsHeld = held.length > 0 && !overwriteLeased;
-  const exact = omitsHeld ? { ...all, changes: all.changes.filter(change => !isHeld(change)) } : all;
+  const kept = await findOverwrittenSecrets(cluster, keepsSecrets ? all.changes : []);
+  const keptText = describeKeptSecrets(kept, 'secrets');
+  // The other differences of such a key do not arrive either, so the copy is incomplete.
+  const lostText = describeKeptSecrets(kept, 'more');
+  const exact = { ...all, changes: all.changes.filter(change => !kept.has(change) && !(omitsHeld && isHeld(change))) };
   // The signal of this plan has ended by the time that the user asks for a different one.
   const planAgain = (changed: WritingOptions) =>
-    keyWrites(cluster, desired, texts, { typeOf, overwriteLeased, newLeases, skipValidation, ...changed });
-  const heldOverride = omitsHeld ? takeOver(() => planAgain({ overwriteLeased: true })) : undefined;
+    keyWrites(cluster, desired, texts, {
+      typeOf,
+      overwriteLeased,
+      newLeases,
+      skipValidation,
+      keepsSecrets,
+      origin,
+      ...changed,
+    });
+  const heldOverride = joinOverrides(
+    omitsHeld ? takeOver(() => planAgain({ overwriteLeased: true })) : undefined,
+    kept.size > 0 ? overwriteSecrets(() => planAgain({ keepsSecrets: false })) : undefined,
+  );
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });
   const identified = await withIdentities(exact.changes, store.etcdPrefixes, { codec, keepsUids });
@@ -112,10 +127,13 @@ export async function keyWrites(
       )
     : undefined;
   const changes = returning?.changes.map(({ change }) => change) ?? different;
-  const omitted = presentItems([omitsHeld && heldText(held), ...(returning ? omittedNotes(returning) : [])]);
+  const omitted = presentItems([lostText, omitsHeld && heldText(held), ...(returning ? omittedNotes(returning) : [])]);
   if (changes.length === 0) {
+    const nothing = keptText
+      ? `${l10n.t('There is nothing else to copy.')} ${keptText}`
+      : texts.nothing(keysText(unchanged));
     return omitted.length === 0
-      ? noChange(texts.nothing(keysText(unchanged)))
+      ? { ...noChange(nothing), override: heldOverride }
       : { ...refusedChange(l10n.t('Nothing was written.'), ...omitted), override: heldOverride };
   }
   const {
@@ -134,12 +152,22 @@ export async function keyWrites(
   if (written.length === 0) {
     return { ...refusedChange(l10n.t('Nothing was written.'), missingLeasesText(withoutLease), ...omitted), override };
   }
-  const overwritten = written.filter(({ before }) => before).map(({ key }) => key);
+  const overwritten = written.filter(({ before, value }) => before && value).map(({ key }) => key);
+  const deleted = written.filter(({ value }) => !value).map(({ key }) => key);
+  const refusal = deleted.length > 0 ? await containerRefusal(cluster, { keys: deleted }) : undefined;
+  if (refusal) {
+    return refusal;
+  }
   const created = written.filter(({ before }) => !before).map(({ key }) => key);
   const encrypted = changes.filter(({ value }) => value && isEncryptedAtRest(value)).length;
+  const excerptLines = presentItems([
+    created.length > 0 && l10n.t('New: {0}.', examplesOf(created)),
+    overwritten.length > 0 && l10n.t('Overwritten: {0}.', examplesOf(overwritten)),
+    deleted.length > 0 && l10n.t('Deleted: {0}.', examplesOf(deleted)),
+  ]);
   const summary = [
-    created.length > 0 ? l10n.t('New: {0}.', examplesOf(created)) : undefined,
-    overwritten.length > 0 ? l10n.t('Overwritten: {0}.', examplesOf(overwritten)) : undefined,
+    ...excerptLines,
+    keptText,
     unchanged > 0 ? l10n.t('Already the same: {0}.', keysText(unchanged)) : undefined,
     encrypted > 0
       ? l10n.t(
@@ -156,30 +184,39 @@ export async function keyWrites(
       ? l10n.t('Objects can get different uids than in the source. References between the written objects are updated.')
       : undefined,
     ...omitted,
-    ...(await hostNotes(changes, typeOf, store.etcdPrefixes)),
+    // Former values of the same cluster cannot be of a different environment.
+    ...(origin === 'former' ? [] : await hostNotes(changes, typeOf, store.etcdPrefixes)),
   ].filter(line => line !== undefined);
   const plan = { ...returning, changes: written, unchanged, rebase: rebaseIgnoringStatus(codec) };
   const warnings = presentItems([
     withoutLease.length > 0 && missingLeasesText(withoutLease),
     omitsHeld && heldText(held),
+    lostText,
     ...(texts.warnings ?? []),
   ]);
-  const wanted = keysText(changes.length + (omitsHeld ? held.length : 0));
-  const done: PlanTexts['done'] = (count, _all, example) => texts.done(count, wanted, example);
-  const change: KeyWrites = {
-    effects: written.map(({ key, before }) => ({ action: before ? 'overwrite' : 'create', key })),
+  const wanted = keysText(changes.length + kept.size + (omitsHeld ? held.length : 0));
+  const done: PlanTexts['done'] = (count, _all, example) =>
+    presentItems([texts.done(count, wanted, example), keptText]).join(' ');
+  const change: ClusterChange = {
+    effects: written.map(each => ({ action: actionOf(each), key: each.key })),
+    plan: { ...planOf(cluster, written), groupOf: returning?.groupOf, leases, newLeases: granted, excerptLines },
+    omissions: warnings,
+    isPartial: withoutLease.length > 0 || omitsHeld || lostText !== undefined,
     ...questionOf(configuration, {
       question: texts.question(keysText(written.length)),
       confirmLabel: texts.confirmLabel,
       lines: [
         texts.source,
         connectionLine(configuration),
-        bypassLine(changes, store.etcdPrefixes),
+        kubernetesLine(deleted, store.etcdPrefixes) ?? bypassLine(changes, store.etcdPrefixes),
         ...summary,
         undoLine(cluster, canUndo(changes) && 'memory'),
       ],
       list: await overwrittenList(written, leases, store.etcdPrefixes, options),
-      extent: { existingKeys: overwritten.length, isFromOtherCluster: texts.isFromOtherCluster === true },
+      extent: {
+        existingKeys: overwritten.length + deleted.length,
+        isFromOtherCluster: texts.isFromOtherCluster === true,
+      },
     }),
     task: texts.task,
     keys: written,
@@ -189,14 +226,13 @@ export async function keyWrites(
         warnings,
       ),
     override,
-    planned: { changes, leases, summary },
   };
   return gateChange(
     cluster,
     {
       change,
       writes: writesOfPlan(desired, all.changes, written),
-      origin: 'copied',
+      origin,
       without: isBlocked =>
         keyWrites(
           cluster,
@@ -221,7 +257,7 @@ async function overwrittenList(
   etcdPrefixes: EtcdPrefixes,
   context: RunContext,
 ) {
-  const overwriting = changes.filter(({ before }) => before);
+  const overwriting = changes.filter(({ before, value }) => before && value);
   const names = overwriting.slice(0, maxListedKeys).map(async change => {
     const { key, before, value } = change;
     const ofValue = before?.isValueMissing

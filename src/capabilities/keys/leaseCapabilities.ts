@@ -18,7 +18,8 @@ import { findLease, isLeaseId, requireLease } from '../knownLeases';
 import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../listed';
 import { refuseOptions } from '../refuseOptions';
 import type { ClusterSource } from '../source';
-import { writableCluster } from './shared/changedCluster';
+import { planOf } from './plans/keyPlan';
+import { type ChangedCluster, writableCluster } from './shared/changedCluster';
 import { connectionLine, deletedList, kubernetesLine } from './shared/changeLines';
 import { parseTimeToLive, timeToLiveField } from './shared/timeToLive';
 
@@ -277,7 +278,7 @@ export function planRenewal(cluster: ClusterSource, { id, remaining, granted }: 
 }
 
 /** Reads the keys of the lease again, because clients can have attached others since it was shown. */
-export async function planRevocation(cluster: ClusterSource, id: bigint): Promise<ClusterChange> {
+export async function planRevocation(cluster: ChangedCluster, id: bigint): Promise<ClusterChange> {
   const { configuration, store } = cluster;
   const { keys } = (await store.leases.read(id, { withKeys: true })) ?? {};
   if (!keys) {
@@ -285,6 +286,16 @@ export async function planRevocation(cluster: ClusterSource, id: bigint): Promis
   }
   return {
     effects: keys.map(key => ({ action: 'delete', key })),
+    plan:
+      keys.length > 0
+        ? {
+            ...planOf(
+              cluster,
+              keys.map(key => ({ key, lease: id })),
+            ),
+            isAtomic: true,
+          }
+        : undefined,
     ...questionOf(configuration, {
       question: l10n.t('Revoke lease {0} and delete {1}?', formatLeaseId(id), keysText(keys.length)),
       confirmLabel: l10n.t('Revoke'),

@@ -164,17 +164,6 @@ export async function applyWithNewLeases(
 ): Promise<ChangeOutcome> {
   const store = await context.writer(cluster);
   const granted = await grantLeases(store, leases, context.signal);
-  const originals = new Map<PlannedChange, PlannedChange>();
-  for (const change of plan.changes) {
-    const lease = granted.get(change.lease);
-    originals.set(lease === undefined ? change : { ...change, lease }, change);
-  }
-  const { groupOf } = plan;
-  const replaced: ChangePlan = {
-    ...plan,
-    changes: [...originals.keys()],
-    groupOf: groupOf && (change => groupOf(originals.get(change) ?? change)),
-  };
   const onDecided = (possiblyWritten: readonly PlannedChange[]) => {
     const used = new Set(possiblyWritten.map(({ lease }) => lease));
     return revokeUnused(
@@ -182,11 +171,26 @@ export async function applyWithNewLeases(
       [...granted.values()].filter(id => !used.has(id)),
     );
   };
-  return applyingPlan(cluster, replaced, texts, onDecided).apply(context);
+  return applyingPlan(cluster, withGrantedLeases(plan, granted), texts, onDecided).apply(context);
+}
+
+/** @param granted The new IDs by those in the plan. */
+export function withGrantedLeases(plan: ChangePlan, granted: ReadonlyMap<bigint, bigint>): ChangePlan {
+  const originals = new Map<PlannedChange, PlannedChange>();
+  for (const change of plan.changes) {
+    const lease = granted.get(change.lease);
+    originals.set(lease === undefined ? change : { ...change, lease }, change);
+  }
+  const { groupOf } = plan;
+  return {
+    ...plan,
+    changes: [...originals.keys()],
+    groupOf: groupOf && (change => groupOf(originals.get(change) ?? change)),
+  };
 }
 
 /** Returns the new IDs by the former ones. If one cannot be granted, it revokes the others, which have no keys yet. */
-async function grantLeases(
+export async function grantLeases(
   store: EtcdStore,
   leases: NewLeases,
   signal: AbortSignal | undefined,
@@ -210,7 +214,7 @@ async function grantLeases(
 }
 
 /** Stops at the first failure, because an empty lease does no harm, and expires anyway. */
-async function revokeUnused({ leases }: EtcdStore, ids: readonly bigint[]): Promise<void> {
+export async function revokeUnused({ leases }: EtcdStore, ids: readonly bigint[]): Promise<void> {
   for (const id of ids) {
     if (
       !(await leases.revoke(id).then(

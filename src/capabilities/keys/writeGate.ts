@@ -76,7 +76,13 @@ export async function gateChange<Outcome extends ChangeOutcome>(
     return { ...refusedChange(l10n.t('Nothing was written.'), ...reasons), override };
   }
   const lines = reasons.map(reason => l10n.t('⚠ NOT WRITTEN: {0}', reason));
-  return { ...extendChange(rest, { lines, repeated: lines }), override: rest.override ?? override };
+  const omissions = [...(rest.omissions ?? []), ...lines];
+  return {
+    ...extendChange(rest, { lines, repeated: lines }),
+    omissions,
+    isPartial: true,
+    override: rest.override ?? override,
+  };
 }
 
 /**
@@ -92,18 +98,22 @@ export function withReview<Outcome extends ChangeOutcome>(
 ): ClusterChange<Outcome> {
   const accepted = keyNames(review.remarks.filter(({ isHazard }) => isHazard).filter(isObjection));
   const hazards = review.remarks.filter(({ isHazard }) => isHazard).map(({ sentence }) => warningLine(sentence));
-  return extendChange(change, {
-    lines: [...hazards, ...notes],
-    repeated: hazards,
-    unlocksValues: true,
-    beforeWrite: async options => {
-      const found = keyNames((await review.findHazards(options)).filter(isObjection));
-      const key = [...found].find(each => !accepted.has(each));
-      if (key !== undefined) {
-        throw new EtcdscopeError('key.newHazard', { connectionId: configuration.id, key });
-      }
+  const plan = change.plan && { ...change.plan, review };
+  return extendChange(
+    { ...change, plan },
+    {
+      lines: [...hazards, ...notes],
+      repeated: hazards,
+      unlocksValues: true,
+      beforeWrite: async options => {
+        const found = keyNames((await review.findHazards(options)).filter(isObjection));
+        const key = [...found].find(each => !accepted.has(each));
+        if (key !== undefined) {
+          throw new EtcdscopeError('key.newHazard', { connectionId: configuration.id, key });
+        }
+      },
     },
-  });
+  );
 }
 
 function keyNames(remarks: readonly Remark[]): ReadonlySet<string> {

@@ -1,5 +1,6 @@
 /** The capabilities of this subject, and what `src/vscode/recovery` uses of their parts. */
 
+export { adoptPrefixes } from '../keys/shared/changeSource';
 export type { Comparison } from './compare/comparison';
 export { type ComparisonButton, type KeysButton, keysButtons, kindText } from './compare/comparisonButtons';
 export {
@@ -43,5 +44,4 @@ export { checkKept, keptVerdict, type RestoredObjects, restoredObjects, settling
 export { definitionContent } from './restore/definitionContent';
 export { restoreCapability } from './restore/restoreCapability';
 export { detailLines } from './restore/restoreCheckTexts';
-export { adoptPrefixes } from './restore/restoreSource';
 export { readFormerState, singleRestoration } from './restore/singleRestoration';

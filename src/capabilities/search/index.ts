@@ -1,6 +1,7 @@
 /** The capabilities of this subject, and what `src/vscode/search` uses of their parts. */
 
-export { replacementChange } from './replacementChange';
+export { replaceCapability } from './replaceCapability';
+export { reviewedReplacement } from './replacementChange';
 export { resourceDirectories } from './resourceDirectories';
 export { searchCapability } from './searchCapability';
 export { meaningOfQuery, resolveName } from './shared/resolveName';

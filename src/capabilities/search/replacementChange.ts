@@ -1,25 +1,73 @@
 import * as l10n from '@vscode/l10n';
+import { hexFromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { AppliedChange } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
+import type { PlannedChange } from '#core/writes/changePlan';
 import { Generations } from '#core/writes/generations';
+import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
 import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '#core/writes/rewriteValues';
 import { keysText, numberText } from '#report/messageText';
 import type { ApplyContext } from '../clusterChange';
-import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '../clusterChange';
+import { type ChangeOutcome, type ClusterChange, type Lines, noChange, questionOf } from '../clusterChange';
 import { groupSentences, type OutcomeGroup } from '../keys/outcomeSentences';
 import { type ChangedCluster, objectReader, undoLine, withReason } from '../keys/shared/changedCluster';
 import { bypassLine, connectionLine } from '../keys/shared/changeLines';
 import { writesOfRewrite } from '../keys/shared/plannedWrites';
 import { maxUndoBytes, rangeAround } from '../keys/shared/undoableWrite';
-import { gateChange } from '../keys/writeGate';
+import { type GateOptions, gateChange } from '../keys/writeGate';
+import {
+  type LeftOut,
+  type PlannedReplacements,
+  type ReplacementRequest,
+  wantedIn,
+  withoutInvalid,
+} from './shared/planReplacements';
+import type { ValueReplacer } from './shared/replaceInValue';
 import { skippedSentences } from './shared/skippedValues';
 
 export interface ConfirmedReplacements extends RewriteRequest {
   /** The size of all values before and after, in bytes. */
   readonly bytes: number;
+}
+
+/** Replacements that are planned, and that a person can have reviewed. */
+export interface Replacements {
+  readonly planned: PlannedReplacements;
+  readonly wanted: ReplacementRequest;
+  readonly replacer: ValueReplacer;
+  /** Returns the reader of the keys that the user can read. */
+  readonly reader: () => Promise<KeyspaceReader>;
+  /** The places that the person has left out. */
+  readonly chosen?: LeftOut;
+}
+
+/** Returns the change that writes the replacements that a person has chosen, or else all. */
+export async function reviewedReplacement(
+  cluster: ChangedCluster,
+  { planned, wanted, replacer, reader, chosen = new Map() }: Replacements,
+  options: GateOptions,
+): Promise<ClusterChange> {
+  const { isConcerned = () => true, canWrite = () => true } = wanted;
+  const { leftOut, kept } = await withoutInvalid(await reader(), { planned, replacer }, chosen);
+  const omitted = [...leftOut.values()].filter(places => places === 'all').length;
+  const keys = planned.keys.filter(({ key }) => leftOut.get(hexFromBytes(key)) !== 'all');
+  const request = { ...planned, keys, count: planned.count - omitted };
+  if (request.count === 0) {
+    return noChange(l10n.t('Select at least one change.'));
+  }
+  const rewrite: Rewrite = async keyValue => {
+    const { key } = keyValue;
+    const result =
+      isConcerned(key) && canWrite(key) ? await replacer.replace(keyValue, wantedIn(leftOut, key)) : undefined;
+    if (typeof result === 'object') {
+      return result.value;
+    }
+    return result === 'skipped' ? result : undefined;
+  };
+  return replacementChange(cluster, request, { rewrite, reader, notes: skippedSentences(kept) }, options);
 }
 
 /** Returns true if the former values are kept in memory. Otherwise, Undo reads them from history. */
@@ -39,7 +87,7 @@ export async function replacementChange(
     reader,
     notes,
   }: { readonly rewrite: Rewrite; readonly reader: () => Promise<KeyspaceReader>; readonly notes: Lines },
-  options: CallOptions = {},
+  options: GateOptions = {},
 ): Promise<ClusterChange> {
   const { keys, prefix, count } = request;
   const { configuration } = cluster;
@@ -58,9 +106,9 @@ export async function replacementChange(
   });
   const apply = async ({ signal, progress, writer }: ApplyContext): Promise<ChangeOutcome> => {
     const sides = { store: await writer(cluster), reader: await reader() };
-    const rewrite = withGenerations(replace, new Generations(objectReader(cluster, sides.store)));
+    const continued = withGenerations(replace, new Generations(objectReader(cluster, sides.store)));
     const report = await runWithJournal(sides.store, { connectionId: configuration.id, task, keys, count }, () =>
-      rewriteValues(sides, request, rewrite, {
+      rewriteValues(sides, request, continued, {
         signal,
         keepsValues: keepsValues(request),
         onProgress: changed => progress?.(Math.min(1, changed / count)),
@@ -83,12 +131,40 @@ export async function replacementChange(
       sentence: withReason(cluster, sentences, reason),
       logLine: `Replaced in ${changed} of ${count} values on ${configuration.id}`,
       changed: [range],
+      revisions,
       // Undo finds out whether the unknown ones were written.
       undo: changed + unknown.length > 0 ? { range, revision: [...revisions].at(-1) ?? 0n, ...written } : undefined,
     };
   };
   const writes = writesOfRewrite(await reader(), request, replace);
-  return gateChange(cluster, { change: { ...question, task, apply }, writes, origin: 'edited' }, options);
+  const rewrite = withGenerations(replace, new Generations(objectReader(cluster)));
+  const pages = async function* (reading: CallOptions) {
+    yield* rewrittenPages(await reader(), request, rewrite, reading);
+  };
+  return gateChange(
+    cluster,
+    { change: { ...question, task, apply, plan: { cluster, count, pages } }, writes, origin: 'edited' },
+    options,
+  );
+}
+
+async function* rewrittenPages(
+  reader: KeyspaceReader,
+  { prefix, keys, revision }: RewriteRequest,
+  rewrite: Rewrite,
+  { signal }: CallOptions,
+): AsyncGenerator<readonly PlannedChange[]> {
+  const options = { revision, signal };
+  for await (const page of prefix ? keyPagesBelow(reader, prefix, options) : readKeyPages(reader, keys, options)) {
+    const changes: PlannedChange[] = [];
+    for (const before of page) {
+      const value = await rewrite(before);
+      if (typeof value === 'object') {
+        changes.push({ key: before.key, before, value, lease: before.lease });
+      }
+    }
+    yield changes;
+  }
 }
 
 function withGenerations(replace: Rewrite, generations: Generations): Rewrite {

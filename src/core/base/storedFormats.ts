@@ -45,6 +45,7 @@ export const storedFormats = {
   'agent-addresses': format('state', 1), // The address of each connection that the setting for agents names
   repairJournal: format('node', 1), // The plan and the progress of a repair, and the version of etcdscope that began it
   export: format('file', 2), // Exported keys and values, in JSON Lines
+  plan: format('file', 1), // A saved plan: new values, and digests of the former ones
   connectionsFile: format('file', 1), // Exported connections, without passwords
 };
 

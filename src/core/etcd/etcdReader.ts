@@ -6,12 +6,14 @@ import type { writerKey } from './writerKey';
 
 /** These are listed, and not those that write, so that a new method of the store is hidden until it is added here. */
 type ReadingMember =
+  | 'acceptsRequest'
   | 'clock'
   | 'continues'
   | 'countPastValues'
   | 'deletions'
   | 'endpoints'
   | 'etcdPrefixes'
+  | 'findOperationLimit'
   | 'get'
   | 'getWithoutQuorum'
   | 'hasWritten'

@@ -2,7 +2,7 @@
 
 import { LRUCache } from 'lru-cache';
 import { Emitter } from '../base/emitter';
-import { EtcdscopeError } from '../base/errors';
+import { EtcdscopeError, throwUnless } from '../base/errors';
 import type { KeyRange } from '../base/keyRange';
 import { prefixRange } from '../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
@@ -274,6 +274,35 @@ export class EtcdStore {
   }
 
   /**
+   * Returns how many of some operations the server accepts in one transaction (--max-txn-ops).
+   * @param key Any key that the user can read.
+   */
+  findOperationLimit(key: Uint8Array, wanted: number, { signal }: CallOptions = {}): Promise<number> {
+    const settings = { timeoutMilliseconds: this.timeouts.range, signal };
+    return this.cluster.operationLimit.find(wanted, operations =>
+      this.cluster.call(readTransactionMethod, Array(operations).fill({ key, countOnly: true }), settings),
+    );
+  }
+
+  /**
+   * Returns false if the server would refuse a write of this size (--max-request-bytes). It refuses any message that is
+   * 512 KiB larger (etcd-io/etcd, server/config, MaxRequestBytesWithOverhead), so a read of that size shows it.
+   */
+  async acceptsRequest(key: Uint8Array, bytes: number, options: CallOptions = {}): Promise<boolean> {
+    // A server with a lower limit is rare, and refuses the write itself.
+    if (bytes < 1024 * 1024) {
+      return true;
+    }
+    try {
+      await this.range({ key, rangeEnd: new Uint8Array(bytes + 512 * 1024), countOnly: true }, options);
+      return true;
+    } catch (error) {
+      throwUnless(error, 'request.tooLarge', 'auth.permissionDenied');
+      return error.code === 'auth.permissionDenied';
+    }
+  }
+
+  /**
    * Makes all further reads serializable: one member answers them, also without a quorum. Never base a write on them.
    */
   permitStaleReads(): void {
@@ -457,9 +486,9 @@ export class EtcdStore {
   }
 
   /**
-   * Writes up to 128 different keys in one transaction: all of them, or none. Checks that the cluster still has the
+   * Writes different keys in one transaction: all of them, or none. Checks that the cluster still has the
    * history that the revisions come from.
-   * @throws {EtcdscopeError} `request.tooLarge` for more keys, or if the server refuses their size (1.5 MiB together by
+   * @throws {EtcdscopeError} `request.tooLarge` for more keys than {@link findOperationLimit} has found, 128 by default, or if the server refuses their size (1.5 MiB together by
    * default); `store.readOnly`, `lease.notFound`, `cluster.noSpace`.
    */
   async writeTogether(writes: readonly GuardedWrite[], { signal }: CallOptions = {}): Promise<GuardedResult> {

@@ -2,7 +2,9 @@
  * Measures what clients ask of each member, as the difference between two readings of /metrics, and which keys they
  * write in between.
  */
-import { presentItems } from '../base/collections';
+
+import { emptyBytes, startsWithBytes } from '../base/bytes';
+import { groupBy, presentItems, sumOf } from '../base/collections';
 import { throwIfAborted } from '../base/errors';
 import { prefixRange } from '../base/keyRange';
 import type { EtcdReader } from '../etcd/etcdReader';
@@ -34,9 +36,17 @@ export interface MemberLoad {
   readonly load: Fact<MeasuredLoad | 'restarted'>;
 }
 
+export interface CountedWrites {
+  readonly key: Uint8Array;
+  readonly writes: number;
+  readonly bytes: number;
+}
+
 export interface WriteLoad {
   /** The keys, with the most writes first. */
-  readonly keys: readonly { readonly key: Uint8Array; readonly writes: number; readonly bytes: number }[];
+  readonly keys: readonly CountedWrites[];
+  /** The same for the directories that these keys are directly in, with the number of written keys in each. */
+  readonly prefixes: readonly (CountedWrites & { readonly keys: number })[];
   readonly writes: number;
   /** False if there were too many writes or keys to count all of them. */
   readonly isComplete: boolean;
@@ -58,16 +68,22 @@ const timeoutMilliseconds = 5000;
 
 /**
  * Takes the first readings, and returns a function that takes the second ones.
+ * @param prefix Of the keys whose writes are counted.
  * @throws {EtcdscopeError} `cancelled`; `call.unsupported` for kine.
  */
-export async function startMeasuringLoad(store: EtcdReader, signal?: AbortSignal): Promise<() => Promise<ClusterLoad>> {
+export async function startMeasuringLoad(
+  store: EtcdReader,
+  signal?: AbortSignal,
+  prefix: Uint8Array = emptyBytes,
+): Promise<() => Promise<ClusterLoad>> {
   const { members, memberList } = await collectMembers(store, { signal, isBrief: true });
   const readAll = () => Promise.all(members.map(member => readMember(store, member, signal)));
   const from = await settleAsFact(currentRevision(store, { signal }));
   const first = await readAll();
   return async () => {
     const second = await readAll();
-    const written = from.value === undefined ? from : await settleAsFact(writtenSince(store, from.value, signal));
+    const written =
+      from.value === undefined ? from : await settleAsFact(writtenSince(store, from.value, prefix, signal));
     throwIfAborted(signal);
     return {
       members: members.map((member, index) => ({
@@ -144,7 +160,12 @@ const listedKeys = 10;
  * Counts the writes since a revision. They are read from the history afterwards, because a watch during the measurement
  * would add to the measured bytes.
  */
-async function writtenSince(store: EtcdReader, from: bigint, outer?: AbortSignal): Promise<WriteLoad> {
+async function writtenSince(
+  store: EtcdReader,
+  from: bigint,
+  prefix: Uint8Array,
+  outer?: AbortSignal,
+): Promise<WriteLoad> {
   const last = await currentRevision(store, { signal: outer });
   const counts = new Map<string, { key: Uint8Array; writes: number; bytes: number }>();
   const ended = new AbortController();
@@ -154,10 +175,15 @@ async function writtenSince(store: EtcdReader, from: bigint, outer?: AbortSignal
   let writes = 0;
   let hasRoom = true;
   try {
-    const range = prefixRange(new Uint8Array());
+    // A watch of the prefix alone would not show when it has reached the last revision.
+    const range = prefixRange(emptyBytes);
     for await (const updates of last > from ? store.watch({ ...range, startRevision: from + 1n, signal }) : []) {
       for (const update of updates) {
         if ((update.type === 'put' || update.type === 'delete') && update.modRevision <= last) {
+          reached = update.modRevision;
+          if (!startsWithBytes(update.key, prefix)) {
+            continue;
+          }
           const name = Buffer.from(update.key.subarray(0, maxKeyBytes)).toString('latin1');
           const count = counts.get(name) ?? { key: new Uint8Array(Buffer.from(name, 'latin1')), writes: 0, bytes: 0 };
           count.writes++;
@@ -167,7 +193,6 @@ async function writtenSince(store: EtcdReader, from: bigint, outer?: AbortSignal
             counts.set(name, count);
           }
           writes++;
-          reached = update.modRevision;
         }
       }
       if (reached >= last || writes >= maxWrites) {
@@ -178,6 +203,21 @@ async function writtenSince(store: EtcdReader, from: bigint, outer?: AbortSignal
     clearTimeout(timer);
     ended.abort();
   }
-  const keys = [...counts.values()].sort((a, b) => b.writes - a.writes || b.bytes - a.bytes).slice(0, listedKeys);
-  return { keys, writes, isComplete: hasRoom && reached >= last };
+  const directories = groupBy([...counts], ([name]) => name.slice(0, name.lastIndexOf('/') + 1));
+  const prefixes = Array.from(directories, ([name, keys]) => ({
+    key: Buffer.from(name, 'latin1'),
+    keys: keys.length,
+    writes: sumOf(keys, ([, count]) => count.writes),
+    bytes: sumOf(keys, ([, count]) => count.bytes),
+  }));
+  return {
+    keys: mostWritten([...counts.values()]),
+    prefixes: mostWritten(prefixes),
+    writes,
+    isComplete: hasRoom && reached >= last,
+  };
+}
+
+function mostWritten<Counted extends CountedWrites>(all: readonly Counted[]): readonly Counted[] {
+  return all.toSorted((a, b) => b.writes - a.writes || b.bytes - a.bytes).slice(0, listedKeys);
 }

@@ -49,6 +49,8 @@ export interface MergeOptions {
    * entries, so the entries that others have added stay.
    */
   readonly keepsLaterEntries?: boolean;
+  /** True if a conflict keeps the value of `theirs`. */
+  readonly keepsTheirs?: boolean;
 }
 
 /**
@@ -100,7 +102,7 @@ function merge(conflicts: Conflict[], place: Place, before: Value, mine: Value, 
   if (merged === undefined) {
     conflicts.push({ field: shownPathText(path), isRemoved: theirs === undefined });
   }
-  return merged ?? mine;
+  return merged ?? (place.options.keepsTheirs ? theirs : mine);
 }
 
 const mapsOfEntries: ReadonlySet<unknown> = new Set(['labels', 'annotations', 'data', 'binaryData']);

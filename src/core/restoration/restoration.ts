@@ -22,7 +22,7 @@ import type { ObjectLinks } from '../writes/objectLinks';
 import { readObjectLinks } from '../writes/objectLinks';
 import { isDecrypted, type ValueCodec } from '../writes/valueCodec';
 import { valueToWrite } from '../writes/valueToWrite';
-import { applyReturning } from './internal/applyReturning';
+import { applyReturning } from './applyReturning';
 import type { ClaimedVolumes } from './internal/claimedVolumes';
 import type { ReturningKey, ReturnPlan } from './internal/planReturn';
 import { planReturn } from './internal/planReturn';
@@ -119,26 +119,44 @@ interface NextChanges {
   readonly compacted: readonly Uint8Array[];
 }
 
+/** With the bindings that `findRestoreObstacles` returns for it. */
+type BoundPlan = Pick<RestorationPlan, 'parts' | 'uids'> & Partial<Pick<ClaimedVolumes, 'bindings'>>;
+
+/** Returns the `groupOf` of a `ChangePlan`. */
+export function groupsOfRestoration({ parts }: BoundPlan): (change: Pick<KeyValue, 'key'>) => number | undefined {
+  const partOf = new Map(parts.flatMap((part, index) => part.map(({ key }) => [keyText(key), index] as const)));
+  return ({ key }) => partOf.get(keyText(key));
+}
+
+/** Yields the changes of a plan. It compares each page with the cluster only when it is asked for. */
+export async function* restorationPages(
+  source: RestorationSource,
+  target: KeyspaceReader,
+  plan: BoundPlan,
+  { signal }: CallOptions,
+): AsyncGenerator<NextChanges> {
+  const compression = new CompressedWrites({ reader: target, codec: source.codec });
+  for (const parts of batchesOf(plan.parts, together)) {
+    throwIfAborted(signal);
+    yield await listChanges(source, target, parts.flat(), compression, { ...plan, signal });
+  }
+}
+
 /**
  * Carries out a plan. Objects that belong together are written in one transaction if it has room for them.
- * @param plan With the bindings that `findRestoreObstacles` returns for it.
  * @returns what was written, also if an error or a cancellation has ended it.
  */
 export async function carryOutRestoration(
   source: RestorationSource,
   store: EtcdStore,
-  plan: Pick<RestorationPlan, 'parts' | 'uids'> & Partial<Pick<ClaimedVolumes, 'bindings'>>,
+  plan: BoundPlan,
   { signal, onProgress }: ApplyOptions = {},
 ): Promise<RestorationReport> {
   let applied: readonly AppliedChange[] = [];
   let compacted: readonly Uint8Array[] = [];
-  const partOf = new Map(plan.parts.flatMap((part, index) => part.map(({ key }) => [keyText(key), index] as const)));
-  const groupOf = ({ key }: Pick<KeyValue, 'key'>) => partOf.get(keyText(key));
-  const compression = new CompressedWrites({ reader: store, codec: source.codec });
+  const groupOf = groupsOfRestoration(plan);
   try {
-    for (const parts of batchesOf(plan.parts, together)) {
-      throwIfAborted(signal);
-      const next = await listChanges(source, store, parts.flat(), compression, { ...plan, signal });
+    for await (const next of restorationPages(source, store, plan, { signal })) {
       compacted = [...compacted, ...next.compacted];
       applied = [...applied, ...next.conflicts];
       const done = applied.length;
@@ -162,7 +180,7 @@ export async function carryOutRestoration(
 
 async function listChanges(
   { reader, codec }: RestorationSource,
-  store: EtcdStore,
+  store: KeyspaceReader,
   batch: readonly PlannedKey[],
   compression: CompressedWrites,
   { uids, bindings, signal }: Pick<RestorationPlan, 'uids'> & Partial<Pick<ClaimedVolumes, 'bindings'>> & CallOptions,

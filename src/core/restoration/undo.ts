@@ -23,7 +23,7 @@ import { isSpared } from '../writes/sparedKeys';
 import { undoingFields } from '../writes/undoFields';
 import type { UndoOptions, UndoResult } from '../writes/undoResult';
 import { plainCodec } from '../writes/valueCodec';
-import { applyReturning } from './internal/applyReturning';
+import { applyReturning } from './applyReturning';
 import { emptiedClaims } from './internal/claimedVolumes';
 import { ownsClaims, takenClaims } from './internal/takenClaims';
 import type { FormerKey } from './restoration';

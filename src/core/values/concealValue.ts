@@ -17,7 +17,7 @@ import { decodeValue } from './decodeValue';
 import { decodeContent, unpackValue } from './unpackValue';
 
 /** The default limit of etcd for a value. */
-const defaultMaxSize = 1.5 * 1024 * 1024;
+export const defaultMaxSize = 1.5 * 1024 * 1024;
 
 /**
  * Returns a value in which each secret is replaced: the data and annotations of Secrets, `last-applied-configuration`,

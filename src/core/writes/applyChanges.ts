@@ -47,7 +47,10 @@ export interface AppliedChange {
 
 /** The result of {@link applyChanges}, for the whole plan and for each change. */
 export interface ChangeReport {
-  /** `stopped`: an error has ended it. The changes before are done, those after it `notReached`. */
+  /**
+   * `stopped`: an error has ended it, or without a `reason` a key that could not be written. The changes before are
+   * done, those after it `notReached`.
+   */
   readonly outcome: 'done' | 'stopped' | 'cancelled';
   /** In the order of the plan. */
   readonly changes: readonly AppliedChange[];
@@ -98,9 +101,30 @@ export async function applyChanges(
   plan: ChangePlan,
   options: ApplyOptions = {},
 ): Promise<ChangeReport> {
-  const { rebase } = plan;
-  const report = await applyOnce(store, plan, options);
-  if (!rebase || report.outcome !== 'done') {
+  const report = await retryConflicts(store, await applyOnce(store, plan, options), plan.rebase, options);
+  const isPending = ({ outcome }: AppliedChange) => outcome === 'notReached';
+  if (!isStoppedByKey(report) || !report.changes.every(each => each.outcome === 'done' || isPending(each))) {
+    return report;
+  }
+  // The rebase has settled each conflict that stopped the plan.
+  const changes = report.changes.filter(isPending).map(({ change }) => change);
+  const onProgress = (done: number) => options.onProgress?.(report.changes.length - changes.length + done);
+  const rest = await applyChanges(store, { ...plan, changes }, { ...options, onProgress });
+  let next = 0;
+  return { ...rest, changes: report.changes.map(each => (isPending(each) ? (rest.changes[next++] ?? each) : each)) };
+}
+
+function isStoppedByKey({ outcome, reason }: ChangeReport): boolean {
+  return outcome === 'stopped' && !reason;
+}
+
+async function retryConflicts(
+  store: EtcdStore,
+  report: ChangeReport,
+  rebase: ChangeRebase | undefined,
+  options: ApplyOptions,
+): Promise<ChangeReport> {
+  if (!rebase || (report.outcome !== 'done' && !isStoppedByKey(report))) {
     return report;
   }
   const changes = [...report.changes];
@@ -149,7 +173,7 @@ async function retryConflict(
 
 async function applyOnce(
   store: EtcdStore,
-  { changes, groupOf, isUnordered = false }: ChangePlan,
+  { changes, groupOf, isUnordered = false, stopsAtConflict = false }: ChangePlan,
   { signal, onProgress }: ApplyOptions = {},
 ): Promise<ChangeReport> {
   const applied = new Map<PlannedChange, AppliedChange>();
@@ -200,6 +224,9 @@ async function applyOnce(
           }
           return !conflict;
         });
+        if (stopsAtConflict) {
+          return { outcome: 'stopped' };
+        }
         if (others.length > 0) {
           waiting.unshift(others);
         }
@@ -222,9 +249,9 @@ async function applyOnce(
       const half = Math.ceil(batch.length / 2);
       if (batch.length === 1) {
         decide(batch, { outcome: error.code === 'lease.notFound' ? 'leaseGone' : 'tooLarge' });
-      } else {
-        waiting.unshift(batch.slice(0, half), batch.slice(half));
+        return stopsAtConflict ? { outcome: 'stopped' } : undefined;
       }
+      waiting.unshift(batch.slice(0, half), batch.slice(half));
     }
     return undefined;
   };
@@ -232,7 +259,9 @@ async function applyOnce(
     waiting.push(...round.flatMap(batch => withDistinctRevisions(batch, store.etcdPrefixes, groupOf)));
     while (waiting.length > 0) {
       const next = waiting.splice(0, isUnordered ? maxAtOnce : independentBatches(waiting, store.etcdPrefixes));
-      const stopped = (await Promise.all(next.map(write))).find(Boolean);
+      const stops = await Promise.all(next.map(write));
+      // After a conflict, the plan can continue. After an error, it cannot.
+      const stopped = stops.find(stop => stop?.reason ?? stop?.outcome === 'cancelled') ?? stops.find(Boolean);
       if (stopped) {
         return report(stopped.outcome, stopped.reason);
       }
@@ -253,7 +282,7 @@ function independentBatches(waiting: readonly (readonly PlannedChange[])[], etcd
   return end < 0 ? Math.min(waiting.length, maxAtOnce) : Math.max(end, 1);
 }
 
-function writesOf({ key, before, value, lease, movedFrom }: PlannedChange): readonly GuardedWrite[] {
+export function writesOf({ key, before, value, lease, movedFrom }: PlannedChange): readonly GuardedWrite[] {
   const write = { key, ...expectedState(before), lease, ...(value && { value }) };
   return movedFrom ? [{ key: movedFrom.key, ...expectedState(movedFrom) }, write] : [write];
 }

@@ -16,6 +16,8 @@ export interface DesiredKey {
   readonly value?: Uint8Array;
   /** The lease to attach, 0n for none. Defaults to the one that the key has. */
   readonly lease?: bigint;
+  /** The state that the value was derived from, which then guards the write. By default, the key is read. */
+  readonly basedOn?: { readonly state: KeyValue | undefined };
 }
 
 export interface PlannedChange {
@@ -44,6 +46,8 @@ export interface ChangePlan {
   readonly isUnordered?: boolean;
   /** Without it, every write of another client is a conflict. */
   readonly rebase?: ChangeRebase;
+  /** True to write no further transaction after a key that cannot be written. */
+  readonly stopsAtConflict?: boolean;
 }
 
 /**
@@ -73,9 +77,10 @@ export async function planChanges(
   { signal }: CallOptions = {},
 ): Promise<ChangePlan> {
   const wanted = [...new Map(desired.map(each => [latin1FromBytes(each.key), each])).values()];
-  const changes: PlannedChange[] = [];
+  const changes = wanted.flatMap(each => (each.basedOn ? changeOf(each, each.basedOn.state) : []));
+  const unread = wanted.filter(({ basedOn }) => !basedOn);
   let formerBytes = 0;
-  for await (const [each, before] of withCurrentStates(reader, wanted, { signal })) {
+  for await (const [each, before] of withCurrentStates(reader, unread, { signal })) {
     for (const change of changeOf(each, before)) {
       formerBytes += before?.value.length ?? 0;
       changes.push(before && formerBytes > maxFormerBytes ? { ...change, before: withoutValue(before) } : change);

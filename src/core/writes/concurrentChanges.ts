@@ -8,7 +8,7 @@
 import { hasCode } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
 import type { JsonObject } from '../formats/json';
-import { equalJson, textAt, withValueAt } from '../formats/json';
+import { equalJson, objectAt, textAt, withValueAt } from '../formats/json';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { readKey, readKeyAtRevision } from '../keyspace/readKey';
 import type { DecodedValue } from '../kubernetes/decodedValue';
@@ -21,14 +21,18 @@ import { maxWriteAttempts, pauseAfterConflict } from './writeAttempts';
 
 /** Returns true if two states have the same uid, and differ at most in `status` and in the record of who wrote it. */
 export function isSameExceptStatus(before: JsonObject, after: JsonObject): boolean {
-  const rest = (object: JsonObject) =>
-    withValueAt(withoutFields(object, 'status'), ['metadata', 'managedFields'], undefined);
-  return textAt(before, 'metadata', 'uid') !== undefined && equalJson(rest(before), rest(after));
+  return textAt(before, 'metadata', 'uid') !== undefined && equalJson(withoutStatus(before), withoutStatus(after));
 }
 
+export function withoutStatus(object: JsonObject): JsonObject {
+  return objectAt(withValueAt(withoutFields(object, 'status'), ['metadata', 'managedFields'], undefined));
+}
+
+type StoredState = Pick<KeyValue, 'key' | 'value' | 'lease'>;
+
 /** As {@link isSameExceptStatus}, for stored values. False for anything but objects that can be read completely. */
-export async function isStatusUpdate(codec: ValueCodec, shown: KeyValue, current: KeyValue): Promise<boolean> {
-  const read = async ({ key, value }: KeyValue) =>
+export async function isStatusUpdate(codec: ValueCodec, shown: StoredState, current: StoredState): Promise<boolean> {
+  const read = async ({ key, value }: StoredState) =>
     kubernetesObject(decodeValue(key, await codec.plaintextOf(key, value)));
   const before = await read(shown);
   const after = await read(current);
@@ -47,6 +51,8 @@ export interface ShownKeyspace {
   readonly reader: KeyspaceReader;
   readonly codec: ValueCodec;
   readonly revision: bigint;
+  /** True if a change of the status is a conflict too. */
+  readonly isStrict?: boolean | undefined;
 }
 
 /**
@@ -79,7 +85,7 @@ export function rebaseIgnoringStatus(codec: ValueCodec): ChangeRebase {
  * @throws {EtcdscopeError} `key.conflict` after any other change, and whatever `write` throws.
  */
 export async function writeIgnoringStatus<State extends KeyValue | undefined, Result>(
-  { reader, codec }: Omit<ShownKeyspace, 'revision'>,
+  { reader, codec, isStrict }: Omit<ShownKeyspace, 'revision'>,
   shown: State,
   write: (state: State | KeyValue) => Promise<Result>,
 ): Promise<Result & { readonly before: State | KeyValue }> {
@@ -88,7 +94,7 @@ export async function writeIgnoringStatus<State extends KeyValue | undefined, Re
     try {
       return { ...(await write(before)), before };
     } catch (error) {
-      if (!shown || !hasCode(error, 'key.conflict') || attempt === maxWriteAttempts) {
+      if (!shown || isStrict || !hasCode(error, 'key.conflict') || attempt === maxWriteAttempts) {
         throw error;
       }
       await pauseAfterConflict(attempt);

@@ -42,10 +42,13 @@ export function undoingFields(
   };
 }
 
+/** Which value a field gets that has been changed again since a write. With `later`, the status also stays. */
+export type ConflictWinner = 'former' | 'later';
+
 /** The current value of an object without the changes of one write. */
 export interface RevertedFields {
   readonly plaintext: Uint8Array;
-  /** The fields of the write that have been changed again since. In `plaintext`, they have their former values too. */
+  /** The fields of the write that have been changed again since. */
   readonly conflicts: readonly string[];
 }
 
@@ -57,14 +60,17 @@ export async function revertFields(
   written: DecodedValue,
   former: DecodedValue,
   current: DecodedValue,
+  winner: ConflictWinner = 'former',
 ): Promise<RevertedFields | undefined> {
   const [base, wanted, theirs] = [written, former, current].map(kubernetesObject);
   const isSameVersion = written.apiVersion === current.apiVersion && former.apiVersion === current.apiVersion;
   if (!base || !wanted || !theirs || !isSameVersion || findLifecycleChange(base, theirs)) {
     return undefined;
   }
-  const [old, mine] = await mergeFiles(base, keepRecords(wanted, base, theirs), theirs);
-  const { object, conflicts } = mergeChanges(old, mine, theirs, undefined, { keepsLaterEntries: true });
+  const keepsTheirs = winner === 'later';
+  const reverted = keepsTheirs ? objectAt(withValueAt(wanted, ['status'], base.status)) : wanted;
+  const [old, mine] = await mergeFiles(base, keepRecords(reverted, base, theirs), theirs);
+  const { object, conflicts } = mergeChanges(old, mine, theirs, undefined, { keepsLaterEntries: true, keepsTheirs });
   if (equalJson(object, theirs)) {
     return { plaintext: current.value, conflicts };
   }

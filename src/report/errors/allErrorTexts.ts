@@ -4,6 +4,7 @@ import { encryptionTexts } from './texts/encryptionTexts';
 import type { ErrorText } from './texts/errorText';
 import { inputTexts } from './texts/inputTexts';
 import { operationTexts } from './texts/operationTexts';
+import { planTexts } from './texts/planTexts';
 import { reachingTexts } from './texts/reachingTexts';
 import { snapshotTexts } from './texts/snapshotTexts';
 import { storeTexts } from './texts/storeTexts';
@@ -22,5 +23,6 @@ export function errorTexts(): Readonly<Record<ErrorCode, ErrorText>> {
     ...userTexts(),
     ...inputTexts(),
     ...dumpTexts(),
+    ...planTexts(),
   };
 }

@@ -108,7 +108,7 @@ export const stepSymbols: Readonly<Record<ReportStep['state'], string>> = {
   failed: '✕',
 };
 
-function tableMarkdown({ head, rows, numbers }: ReportTable<Button>): string {
+export function tableMarkdown({ head, rows, numbers }: ReportTable<Button>): string {
   return markdownTable(
     (head ?? (rows[0] ?? []).map(() => [])).map(proseMarkdown),
     rows.map(row => row.map(proseMarkdown)),

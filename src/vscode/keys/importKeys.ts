@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import type { DumpFile } from '#capabilities/dumpFile';
-import { importTexts, readImportedFile } from '#capabilities/keys/index';
+import { importTexts, keyWrites, readImportedFile } from '#capabilities/keys/index';
 import { emptyBytes } from '#core/base/bytes';
 import { type EtcdscopeError, throwUnless } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
@@ -14,7 +14,7 @@ import { showWarningMessage } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';
 import type { Services } from '../shared/services';
 import { offeringRetry } from './tryAgain';
-import { writeKeys } from './writeKeys';
+import { askSeconds, writeKeys } from './writeKeys';
 
 /** Writes the keys of a file, after showing what that changes. Deletes nothing. */
 export async function importKeys(services: Services, row: unknown): Promise<void> {
@@ -40,9 +40,13 @@ export async function importKeys(services: Services, row: unknown): Promise<void
     return;
   }
   const texts = importTexts(file.fsPath, configuration, dump);
-  const newLeases = { isWanted: false, findSeconds: (id: bigint) => dump.timesToLive.get(id) };
+  const newLeases = { isWanted: false, findSeconds: (id: bigint) => dump.timesToLive.get(id), askSeconds };
   const nothing = (cluster: string) => l10n.t('Nothing was imported: {0} did not answer.', cluster);
-  await offeringRetry(services, nothing, () => writeKeys(services, configuration.id, dump.keys, texts, newLeases));
+  await offeringRetry(services, nothing, () =>
+    writeKeys(services, configuration.id, (cluster, options) =>
+      keyWrites(cluster, dump.keys, texts, { ...options, newLeases }),
+    ),
+  );
 }
 
 /** Returns undefined if the file is ambiguous or lacks lines, and the user closes the question about that. */

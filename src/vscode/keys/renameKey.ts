@@ -4,15 +4,15 @@ import { errorAbout } from '#capabilities/errorAbout';
 import { kubernetesLine } from '#capabilities/keys/shared/changeLines';
 import type { ChangedCopies } from '#capabilities/keys/shared/keyMoves';
 import { keyMove } from '#capabilities/keys/shared/keyMoves';
+import { findMoveProblem } from '#capabilities/keys/shared/moveProblem';
 import { mayBeProduction } from '#capabilities/protection';
-import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '#core/base/bytes';
+import { emptyBytes, equalBytes } from '#core/base/bytes';
 import { EtcdscopeError } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import { delimiterAtEnd, delimitersFrom, parentByDelimiter, withDelimiterLike } from '#core/keyspace/delimiters';
 import { keyText } from '#core/keyspace/keyText';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { MoveRequest } from '#core/writes/changeJournal';
-import { findRenameObstacle } from '#core/writes/moveKeys';
 import { commands } from '#manifest/commands';
 import { keyFromInput, quoted } from '#report/keyInput';
 import { shortened } from '#report/messageText';
@@ -174,40 +174,10 @@ function promptOf(from: Uint8Array, isPrefix: boolean, isCopy: boolean, etcdPref
 }
 
 async function findProblem(services: Services, connectionId: string, request: MoveRequest): Promise<NameProblem> {
-  const { from, to, isPrefix } = request;
-  if (equalBytes(from, to)) {
+  const problem = await findMoveProblem(await services.connections.reader(connectionId), request);
+  if (!problem) {
     return undefined;
   }
-  if (isPrefix && startsWithBytes(to, from)) {
-    return nameError(l10n.t('A prefix cannot be moved into itself.'));
-  }
-  const reader = await services.connections.reader(connectionId);
-  const [source, destination] = await reader.ranges([
-    isPrefix ? { ...prefixRange(from), limit: 1 } : { key: from },
-    isPrefix ? { ...prefixRange(to), countOnly: true } : { key: to, countOnly: true },
-  ]);
-  const [first] = source?.keyValues ?? [];
-  const taken = destination?.count ?? 0;
-  if (!isPrefix && taken > 0) {
-    return nameError(l10n.t('{0} already exists.', quoted(to)));
-  }
-  switch (first && findRenameObstacle(first, concatBytes(to, first.key.subarray(from.length)), reader.etcdPrefixes)) {
-    case 'unnamed':
-      return nameError(l10n.t('A key has at least one byte.'));
-    case 'encrypted':
-      return nameError(l10n.t('This value can only be decrypted under its own name.'));
-    case 'kubernetes':
-      return nameError(
-        l10n.t(
-          'An API server could not use this key, because the object contains its old name. Run Export as YAML for kubectl apply instead.',
-        ),
-      );
-    case undefined:
-      return taken === 0
-        ? undefined
-        : {
-            message: l10n.t('Keys with this prefix already exist. None of them is overwritten.'),
-            severity: vscode.InputBoxValidationSeverity.Info,
-          };
-  }
+  const { sentence: message, isError } = problem;
+  return isError ? nameError(message) : { message, severity: vscode.InputBoxValidationSeverity.Info };
 }

@@ -60,6 +60,7 @@ export function createWindowHost(
     openBackups: async () => (await import('#sources/backups/index')).openBackupAccess({ isUnattended: true }),
     readPipe: async () => undefined,
     askNewPassword,
+    editText: async () => undefined,
     createConcealer: () => undefined,
   };
 }

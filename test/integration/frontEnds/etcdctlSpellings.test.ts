@@ -160,7 +160,7 @@ describe('the commands of etcdctl, beside etcdctl', function () {
       'search ^a --regex': /^--regex cannot be combined with --in keys/,
       'role grant-permission r read a --prefix false -y': /^Nothing was changed: give a role/,
       'role grant-permission r read a --prefix --from-key -y': /^Nothing was changed: give a role/,
-      txn: /^etcdscope does not run transactions with txn\.\n$/,
+      txn: /^etcdscope does not run transactions with txn\. .*--if-revision.*--if-absent.*--atomic\.\n$/,
       'watch -i': /^etcdscope does not have the interactive mode/,
       'watch a -- echo': /^etcdscope does not run a command/,
       'set a secret --user root:secret': /\nUse: etcdscope put a VALUE --user root:PASSWORD\n$/,

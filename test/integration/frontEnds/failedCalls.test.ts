@@ -30,6 +30,11 @@ const changes: readonly Change[] = [
   { line: 'put /app/config new', writes: 'KV/Txn', undo: ['put /app/config on'] },
   { line: 'delete /app/config', writes: 'KV/Txn', undo: ['put /app/config on'] },
   { line: 'import old.jsonl', writes: 'KV/Txn', undo: ['put /app/config on'] },
+  { line: 'copy /app/config /app/copy', writes: 'KV/Txn', undo: ['del /app/copy'] },
+  { line: 'move /app/config /app/moved', writes: 'KV/Txn', undo: ['del /app/moved', 'put /app/config on'] },
+  { line: 'replace on up --prefix /app/config', writes: 'KV/Txn', undo: ['put /app/config on'] },
+  { line: 'apply plan.jsonl', writes: 'KV/Txn', undo: ['del /app/planned'] },
+  { line: 'revert 3', writes: 'KV/Txn', undo: ['put /app/first b'] },
   { line: 'restore /app/config --from backup.db', writes: 'KV/Txn', undo: ['put /app/config on'] },
   {
     line: 'restore cm/ssa -n shop --from backup.db --wait 0',
@@ -144,6 +149,8 @@ describe('a gRPC method that fails @slow', function () {
 
   before(async () => {
     cluster = await startDisturbedCluster();
+    await etcdctl('put /app/first a');
+    await etcdctl('put /app/first b');
     const store = await openEtcd({ endpoints: cluster.etcd.endpoints });
     await putStoredKeys(store).finally(() => store.close());
     await grantLease(cluster.etcd.endpoints, BigInt(`0x${lease}`));
@@ -163,6 +170,7 @@ describe('a gRPC method that fails @slow', function () {
     ]) {
       await etcdctl(line);
     }
+    await cluster.run('put /app/planned on --save-plan plan.jsonl');
     await cluster.etcd.addLearner();
     const named = `--endpoints ${cluster.endpoints[0]}`;
     const added: Readonly<Record<string, string>> = { load: ' --seconds 1', 'snapshot save today.db': ' --overwrite' };
@@ -181,8 +189,8 @@ describe('a gRPC method that fails @slow', function () {
   it('is tried with every capability that can call a cluster', async () => {
     const lines = [...reads, ...changes.map(({ line }) => line)];
     const untried = capabilityNames.filter(name => !lines.some(line => `${line} `.startsWith(`${name} `)));
-    // A repair requires nodes, and is tried in test/nodes. The others read only files.
-    assert.deepEqual(untried, ['repair', 'wal', 'snapshot status', 'snapshot rebuild']);
+    // A repair requires nodes, and is tried in test/nodes. An edit requires an editor. The others read only files.
+    assert.deepEqual(untried.toSorted(), ['edit', 'repair', 'snapshot rebuild', 'snapshot status', 'wal']);
     for (const { line } of changes) {
       const name = capabilityNames.find(each => `${line} `.startsWith(`${each} `));
       assert.equal(name && (await capabilities[name]()).effect, 'changes');
@@ -268,7 +276,7 @@ describe('a gRPC method that fails @slow', function () {
       const readState = async () =>
         Promise.all(
           [
-            'get /app/config',
+            'get /app/ --prefix',
             'get /registry/configmaps/shop/ssa --keys-only',
             'user list',
             'user get alice',

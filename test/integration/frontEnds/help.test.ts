@@ -29,7 +29,11 @@ describe('the help of the command line', () => {
     this.timeout(600_000);
     const folder = temporaryFolder();
     const etcd = await startEtcd({ members: 3 });
-    const variables = { ETCDCTL_ENDPOINTS: etcd.endpoints.join(), ETCDSCOPE_NEW_PASSWORD: 'a-password' };
+    const variables = {
+      ETCDCTL_ENDPOINTS: etcd.endpoints.join(),
+      ETCDSCOPE_NEW_PASSWORD: 'a-password',
+      EDITOR: 'true',
+    };
     const run = (...words: readonly string[]) => runCommandLine(words, variables, folder);
     // In a process that is used again, an earlier command can have loaded what this one forgets to load.
     const runInNewProcess = (...words: readonly string[]) => {

@@ -167,7 +167,7 @@ describe('leases and lists of keys on the command line @newEtcd', function () {
       ['/a', '/b'].map(key => JSON.stringify({ key, value: '1', lease: 'ab', ttl: 600 })).join('\n'),
     );
     await ctl('put', '/a', '1');
-    assert.match((await run('import', file, '--new-leases', '--yes')).stdout, /'\/a': will be deleted in 10 minutes/);
+    assert.match((await run('import', file, '--new-leases', '--yes')).stdout, /\/a +⚠ will be deleted in 10 minutes/);
     await ctl('del', '/b');
     for (const said of [/Imported 1 of 1 key/, /There is nothing to import/]) {
       const { code, stdout } = await run('import', file, '--new-leases', '--yes');

@@ -51,7 +51,7 @@ describe('keys of running processes', function () {
       assert.deepEqual([code, await stored(config), await stored(leader)], [1, 'ttl=30', 'pg2']);
       assert.match(said, /NOT WRITTEN, because they now have a different lease.*\/service\/pg\/leader/);
       assert.match(said, /use --overwrite-leased/);
-      assert.match(said, /config'[^']*: ttl=60 → ttl=30/);
+      assert.match(said, /config +ttl=60 → ttl=30/);
       assert.equal((await run(...args, '--yes')).code, 2);
       const forced = await run(...args, '--yes', '--overwrite-leased');
       assert.match(forced.said, /OVERWRITTEN, although they belong to running processes/);

@@ -9,7 +9,7 @@ import { compareKeyspaces, type KeyDifference } from '#core/keyspace/compareKeys
 import { keyText } from '#core/keyspace/keyText';
 import { isInNamespace, isShortLived } from '#core/kubernetes/registryObjects';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
-import { applyReturning } from '#core/restoration/internal/applyReturning';
+import { applyReturning } from '#core/restoration/applyReturning';
 import { planReturn } from '#core/restoration/internal/planReturn';
 import { takenClaims } from '#core/restoration/internal/takenClaims';
 import {

@@ -47,7 +47,7 @@ You can use two releases side by side, or go back to an earlier one, because a r
 | A state of VS Code in a later version | It leaves that state alone, and saves its own under a second name. |
 | A record or a note in a later version | It leaves the file alone. A new guided operation renames the note of an ended one. |
 | A tab in a later version | It leaves the tab empty, and says why. |
-| An export or connections in a later version | It refuses them, and asks you to update etcdscope. |
+| An export, a plan or connections in a later version | It refuses them, and asks you to update etcdscope. |
 | The journal of a repair in a later version | It refuses the repair, and names the version of etcdscope that wrote the journal. |`;
 
 export function createStoredDataPage(): string {

@@ -69,6 +69,7 @@ const factsByCode: Partial<Record<ErrorCode, ErrorFacts>> = {
   'call.unsupported': { server: 'etcdserver: not capable' },
   'file.unreadable': { path: '/pki/ca.crt', reason: 'ENOENT' },
   'file.unwritable': { path: '/keys.json', reason: 'ENOSPC' },
+  'plan.invalid': { path: '/plan.jsonl', reason: 'damaged', line: 7 },
   'dump.partial': { path: '/keys.json', count: 62, needed: 600 },
   'dump.invalid': { path: '/keys.json', line: 7 },
   'input.badLease': { name: '10' },
@@ -98,6 +99,7 @@ const withoutCluster: readonly ErrorCode[] = [
   'operation.badInput',
   'encryption.locked',
   ...codes.filter(code => code.startsWith('input.')),
+  ...codes.filter(code => code.startsWith('plan.')),
   'cancelled',
   ...codes.filter(code => /^(snapshot|log|dump|encryption|search)\./.test(code)),
 ];

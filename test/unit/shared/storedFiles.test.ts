@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
 import { isAllowedByUser } from '#agents/agentPermissions';
 import { describeRefusal } from '#capabilities/diagnosis/repair/describeRefusal';
 import type { RepairRequest } from '#capabilities/diagnosis/repair/repairCommand';
+import { PlanFile } from '#capabilities/keys/plans/planFile';
 import { bytesFromText, textFromBytes } from '#core/base/bytes';
 import { removeLeftFolders } from '#core/base/ownFolders';
 import { removeLeftPartialFiles } from '#core/base/partialFiles';
@@ -241,6 +243,29 @@ describe('the files and settings that a release has written', () => {
   it('export: a later version is refused as such', async () => {
     const later = fixtureText('export', 2).replace('"exportVersion":2', '"exportVersion":99');
     await assert.rejects(parseDump(bytesFromText(later)), isFromLaterVersion);
+  });
+
+  it('plan: opens whole, also as Windows saves it', async () => {
+    const text = fixtureText('plan');
+    const [header, ...rows] = text
+      .trim()
+      .split('\n')
+      .slice(0, -1)
+      .map(line => JSON.parse(line));
+    const path = join(temporaryFolder(), 'plan.jsonl');
+    const ofWindows = `\ufeff${text.replaceAll('\n', '\r\n')}`;
+    for (const content of [text, ofWindows, Buffer.from(ofWindows, 'utf16le')]) {
+      writeFileSync(path, content);
+      const file = await PlanFile.open(path);
+      const pages = await Readable.from(file.pages()).toArray();
+      assert.deepEqual([file.header, pages.flat()], [header, rows]);
+    }
+  });
+
+  it('plan: a later version is refused as such', async () => {
+    const path = join(temporaryFolder(), 'plan.jsonl');
+    writeFileSync(path, fixtureText('plan').replace('"etcdscopePlan":1', '"etcdscopePlan":99'));
+    await assert.rejects(PlanFile.open(path), isFromLaterVersion);
   });
 
   it('connectionsFile: opens whole', () => {

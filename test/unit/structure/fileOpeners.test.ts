@@ -21,9 +21,11 @@ describe('files', () => {
     assert.deepEqual(
       openers.map(({ name }) => name),
       // The code cache is read before that module is loaded, and has the same precaution. The sample is a part of the
-      // package, which the executable serves only to `readFileSync`. The standard output is open already.
+      // package, which the executable serves only to `readFileSync`. The standard output is open already. The file for
+      // an editor is created in a new, private folder.
       [
         join('cli', 'codeCache.ts'),
+        join('cli', 'externalEditor.ts'),
         join('cli', 'sampleCommand.ts'),
         join('cli', 'standardOutput.ts'),
         join('core', 'base', 'regularFile.ts'),

@@ -124,6 +124,7 @@ const loadedOnFirstUse = {
   'the start of a command': [
     'src/capabilities/search/shared/resolveName',
     'src/capabilities/search/unknownLayout',
+    'src/cli/applyInTerminal',
     'src/cli/program',
     'src/report/errors/plainSentence',
   ],

@@ -139,6 +139,21 @@ function tablesOf(members: readonly LoadedMember[]): readonly ReportSection[] {
   ];
 }
 
+function prefixesOf({ prefixes }: WriteLoad): ReportSection {
+  return {
+    title: l10n.t('Prefixes That Are Written Most'),
+    table: buildTable(prefixes, [
+      {
+        title: l10n.t('Prefix'),
+        cell: each => (each.key.length > 0 ? [{ code: shownKey(each.key) }] : l10n.t('keys without a prefix')),
+      },
+      { title: l10n.t('Keys'), cell: each => numberText(each.keys), isNumber: true },
+      { title: l10n.t('Writes'), cell: each => numberText(each.writes), isNumber: true },
+      { title: l10n.t('Bytes written'), cell: each => bytesText(each.bytes), isNumber: true },
+    ]),
+  };
+}
+
 function keysOf({ keys, writes, isComplete }: WriteLoad): ReportSection {
   return {
     title: l10n.t('Keys That Are Written Most'),
@@ -167,6 +182,7 @@ export function loadReport(load: Load): ReportView {
     sections: presentItems([
       gaps.length > 0 && { title: l10n.t('Not Measured'), items: gaps.map(gap => [gap]) },
       ...(members.length > 0 ? tablesOf(members) : []),
+      written && written.prefixes.length > 0 && prefixesOf(written),
       written && keysOf(written),
       clientSection(load),
     ]),

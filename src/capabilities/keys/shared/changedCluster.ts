@@ -5,7 +5,6 @@ import type { ShownKeyspace } from '#core/writes/concurrentChanges';
 import { errorSentence } from '#report/errors/errorSentences';
 import type { KnownConnections } from '#report/errors/knownConnections';
 import type { RunContext } from '../../capability';
-import type { Lines } from '../../clusterChange';
 import type { AtRest } from '../../encryption/shared/atRestValues';
 import { valueCodec } from '../../encryption/shared/connectionCodec';
 import { openAtRest } from '../../encryption/shared/openAtRest';
@@ -22,6 +21,8 @@ export interface ChangedCluster extends ClusterSource {
   readonly connections: KnownConnections;
   /** True if the front end offers Undo, and checks afterwards whether Kubernetes keeps restored objects. */
   readonly isFollowed: boolean;
+  /** True for a conditional write, to which a change of the status is a conflict too. */
+  readonly isStrict?: boolean;
 }
 
 /** Returns the cluster for the run of a capability. @throws EtcdscopeError `store.readOnly`; `cancelled`. */
@@ -54,7 +55,7 @@ export function objectReader(
   cluster: ChangedCluster,
   reader: KeyspaceReader = cluster.store,
 ): Omit<ShownKeyspace, 'revision'> {
-  return { reader, codec: valueCodec(cluster, cluster.configuration.id) };
+  return { reader, codec: valueCodec(cluster, cluster.configuration.id), isStrict: cluster.isStrict };
 }
 
 /**
@@ -87,7 +88,7 @@ export function undoLine(
 /** Returns the sentence of an outcome, followed by the error that has ended the change. */
 export function withReason(
   { connections }: ChangedCluster,
-  sentences: Lines,
+  sentences: readonly (string | undefined | false)[],
   reason: EtcdscopeError | undefined,
 ): string {
   return [...sentences, reason && errorSentence(reason, connections)].filter(Boolean).join(' ');

@@ -7,14 +7,22 @@ import type { EtcdStore } from '#core/etcd/etcdStore';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import { keyText } from '#core/keyspace/keyText';
 import { compareWithKeySample, deleteSampled, type KeySample, sampleKeys } from '#core/keyspace/sampleKeys';
+import { walkValues } from '#core/keyspace/walkValues';
 import { describeRegistryKey, registryPrefixes } from '#core/kubernetes/registryPath';
 import { applyChanges } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
-import { type ChangePlan, type ChangeRebase, type PlannedChange, withCurrentStates } from '#core/writes/changePlan';
+import {
+  type ChangePlan,
+  type ChangeRebase,
+  type PlannedChange,
+  withCurrentStates,
+  withoutValue,
+} from '#core/writes/changePlan';
 import { isUnchangedSinceShown, rebaseIgnoringStatus, writeIgnoringStatus } from '#core/writes/concurrentChanges';
 import { holdsWatchedObjects } from '#core/writes/distinctRevisions';
 import { knownStatesOf } from '#core/writes/knownStates';
 import { planDeletion } from '#core/writes/planDeletion';
+import { revisionsOf } from '#core/writes/revisionList';
 import { sparedKeys } from '#core/writes/sparedKeys';
 import { expectedState } from '#core/writes/writeAttempts';
 import { namesOf, quoted } from '#report/keyInput';
@@ -26,6 +34,7 @@ import { knownRegistries } from '../../knownRegistries';
 import { prefixOverreach } from '../../prefixNeighbor';
 import { applyingPlan, singleOutcome, writeOf } from '../applyPlan';
 import { outcomeSentences } from '../outcomeSentences';
+import { type PageOptions, planOf, singlePlan } from '../plans/keyPlan';
 import { describeReachedDirectories } from '../reachedDirectories';
 import { lockLine } from '../runningProcesses';
 import { type ChangedCluster, objectReader, undoLine, withReason } from './changedCluster';
@@ -86,6 +95,7 @@ export async function keyDeletion(
   });
   return {
     effects: [{ action: 'delete', key }],
+    plan: singlePlan(cluster, { key, lease, before: current }),
     ...question,
     apply: async ({ writer }) => {
       const store = await writer(cluster);
@@ -119,6 +129,7 @@ export async function plannedDeletion(
   }
   return {
     effects: keys.map(key => ({ action: 'delete', key })),
+    plan: planOf(cluster, plan.changes),
     ...questionOf(cluster.configuration, {
       question: l10n.t('Delete {0}?', keysText(keys.length)),
       confirmLabel: deleteLabel(keys.length),
@@ -174,8 +185,11 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
   const kept = cluster.isFollowed ? await keepForUndo(store, prefix, sample) : undefined;
   const undoing = undoLine(cluster, kept ? 'memory' : 'history', Boolean(kubernetes));
   const overreach = await prefixOverreach(cluster, prefix);
+  const registries = await knownRegistries(store).catch(() => registryPrefixes);
+  const hasObjects = await holdsWatchedObjects(store, prefix, { some: keys, registries });
   return {
     effects: [{ action: 'delete', prefix, count }],
+    plan: { cluster, count, isAtomic: !hasObjects, pages: options => deletedPages(store, prefix, sample, options) },
     ...questionOf(configuration, {
       question: l10n.t('Delete {0}?', selectionText(prefix, count, configuration)),
       confirmLabel: deleteLabel(count),
@@ -198,8 +212,6 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
     task,
     apply: async context => {
       const current = await context.writer(cluster);
-      const registries = await knownRegistries(current).catch(() => registryPrefixes);
-      const hasObjects = await holdsWatchedObjects(current, prefix, { some: keys, registries });
       throwIfAborted(context.signal);
       const range = prefixRange(prefix);
       const undo = { range, deletedPrefix: prefix, deletedSample: knownStatesOf(sample) };
@@ -207,6 +219,21 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
       return { ...(await (hasObjects ? deleteObjects : deleteAtOnce)(cluster, deletion, context)), changed: [range] };
     },
   };
+}
+
+async function* deletedPages(
+  reader: KeyspaceReader,
+  prefix: Uint8Array,
+  { revision }: KeySample,
+  { signal, skipsDeletedValues: keysOnly = false }: PageOptions,
+): AsyncGenerator<readonly PlannedChange[]> {
+  for await (const { keyValues } of walkValues(reader, [prefix], { revision, keysOnly, signal })) {
+    yield keyValues.map(state => ({
+      key: state.key,
+      lease: state.lease,
+      before: keysOnly ? withoutValue(state) : state,
+    }));
+  }
 }
 
 interface ConfirmedDeletion {
@@ -251,6 +278,7 @@ async function deleteAtOnce(
     summary: l10n.t('Deleted {0} (revision {1})', selection, String(revision)),
     logLine: `Deleted ${deleted} keys below ${keyText(prefix)} on ${configuration.id}, revision ${revision}`,
     undo: writeOf(applied, undo.range) ?? { ...undo, revision },
+    revisions: deleted > 0 ? [revision] : [],
   };
 }
 
@@ -307,6 +335,7 @@ async function deleteObjects(
     sentence: withReason(cluster, outcomeSentences(changes, changes.length, done), reason),
     logLine: `Deleted ${deleted} of ${changes.length} keys one by one on ${configuration.id}`,
     undo: canUndo(plan.changes) ? write : fromHistory,
+    revisions: revisionsOf(changes),
   };
 }
 

@@ -12,6 +12,7 @@ import { type CopyRewrite, isMoveRepeatable, type MoveReport, moveKeys } from '#
 import { quoted } from '#report/keyInput';
 import { firstTexts, keysText } from '#report/messageText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../../clusterChange';
+import { describeOverlap, movedPages } from '../movedPages';
 import { gateChange } from '../writeGate';
 import { type ChangedCluster, objectReader, undoLine, withReason } from './changedCluster';
 import { bypassLine, connectionLine } from './changeLines';
@@ -59,6 +60,7 @@ export async function keyMove(
   const question = isCopy
     ? l10n.t('Copy {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to))
     : l10n.t('Move {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to));
+  const excerptLines = isPrefix && conflicts.count === 0 ? firstTexts(keys, maxNamed, quoted, count) : [];
   const lines = [
     connectionLine(configuration),
     bypassLine([{ key: from }, { key: to }], store.etcdPrefixes),
@@ -69,7 +71,7 @@ export async function keyMove(
           quoted(concatBytes(to, conflicts.first ?? emptyBytes)),
         )
       : undefined,
-    ...(isPrefix && conflicts.count === 0 ? firstTexts(keys, maxNamed, quoted, count) : []),
+    ...excerptLines,
     ...(changed?.notes ?? []),
     describeValuesAndLeases(request, changed),
     undoLine(cluster, 'memory'),
@@ -79,6 +81,13 @@ export async function keyMove(
   const change: ClusterChange<MoveOutcome> = {
     ...questionOf(configuration, { question, confirmLabel, lines, extent: { existingKeys: isCopy ? 0 : free } }),
     task,
+    plan: {
+      cluster,
+      count: free,
+      excerptLines,
+      inexactReason: await describeOverlap(store, request),
+      pages: options => movedPages(store, request, { ...options, revision, rewrite: changed?.rewrite }),
+    },
     apply: async ({ signal, progress, writer }) => {
       const current = await writer(cluster);
       // A move with changed values is not journaled for resuming, because that would copy the remaining keys with their
@@ -133,6 +142,7 @@ function outcomeOf(cluster: ChangedCluster, request: MoveRequest, report: MoveRe
     logLine: `Moved ${moved} keys from ${keyText(from)} to ${keyText(to)} on ${cluster.configuration.id}, copies: ${isCopy}`,
     changed: (isCopy ? [to] : [from, to]).map(rangeOf),
     undo: isWritten ? undo : undefined,
+    revisions,
     moved,
   };
 }

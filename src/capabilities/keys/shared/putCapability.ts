@@ -38,6 +38,7 @@ import { decrypted } from '../../encryption/shared/connectionCodec';
 import { isEncryptionInUse, unusedKeyText } from '../../encryption/shared/encryptionInUse';
 import { isLeaseId, requireLease } from '../../knownLeases';
 import { namespaceFields, objectField } from '../../nameFields';
+import { findOption, refuseOptions } from '../../refuseOptions';
 import type { Source } from '../../source';
 import { brokenSentence } from '../../values/brokenSentence';
 import { editProblemSentence } from '../../values/editProblemSentence';
@@ -47,6 +48,7 @@ import { hasOnlyHazards, remarkLines } from '../../values/shared/remark';
 import { outdatedTextSentences } from '../../values/shared/resourceVersion';
 import { objectionLines, type WriteReview } from '../../values/shared/reviewWrites';
 import { singleOutcome } from '../applyPlan';
+import { ifRevisionField, withCondition } from '../writeCondition';
 import { reviewOn, withReview } from '../writeGate';
 import { type ChangedCluster, maxValueFileBytes, objectReader, undoLine, writableCluster } from './changedCluster';
 import { bypassLine, changeLine, connectionLine, kubernetesLine, plaintextRefusal } from './changeLines';
@@ -56,6 +58,7 @@ import {
   leaseChange,
   leftLeaseLine,
   parseTimeToLive,
+  planWithLease,
   timeToLiveField,
   type WantedLease,
   writeWithLease,
@@ -76,6 +79,8 @@ const input = inputOf({
   ),
   ignoreValue: field.flag(l10n.t('Keeps the value of the key, and changes only its lease.')),
   ignoreLease: field.flag(l10n.t('Keeps the lease, which is the default, and fails if the key does not exist.')),
+  ifAbsent: field.flag(l10n.t('Only if the key does not exist. Otherwise, the exit code is 1.')),
+  ifRevision: ifRevisionField(),
   exact: field.flag(l10n.t('Takes the bytes as they are, without encoding them and without checking their syntax.')),
   skipValidation: field.flag(
     l10n.t('Writes a value even if the API server would refuse it, or if its format is unusual for its key.'),
@@ -89,9 +94,13 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
   ),
   needs: 'cluster',
   effect: 'changes',
+  changesKeys: true,
   hasPreviousValues: true,
   input,
-  run: async (source, { key, value, file, ttl, lease: leaseId, ignoreValue, ignoreLease, ...options }, context) => {
+  run: async (source, { key, value, file, ttl, lease: leaseId, ignoreValue, ignoreLease, ...given }, context) => {
+    const { ifAbsent, ifRevision, ...options } = given;
+    refuseOptions(given, ['ifRevision'], findOption(given, ['ifAbsent']));
+    const revision = ifAbsent ? 0 : ifRevision;
     const cluster = await writableCluster(source, context);
     const ofLease = presentItems([
       ttl !== undefined && 'ttl',
@@ -104,7 +113,10 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
     const lease = await chooseLease(source, ttl, leaseId, context);
     const stored = keyFromInput(key);
     if (ignoreValue) {
-      return planOnlyLease(cluster, stored, value === undefined && file === undefined ? lease : undefined);
+      const current = await readKey(cluster.store, stored);
+      return withCondition(cluster, { key: stored, current, revision }, guarded =>
+        planOnlyLease(guarded, stored, current, value === undefined && file === undefined ? lease : undefined),
+      );
     }
     const content = await readContent(value, file, context);
     if (!content) {
@@ -119,7 +131,9 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
     if (ignoreLease && !before) {
       throw new EtcdscopeError('key.notFound', { key });
     }
-    return keyWrite(cluster, stored, content, { ...options, lease, before }, context);
+    return withCondition(cluster, { key: stored, current: before, revision }, guarded =>
+      keyWrite(guarded, stored, content, { ...options, lease, before }, context),
+    );
   },
   report: change => changeReport(putCapability.title, change),
 };
@@ -139,12 +153,16 @@ async function chooseLease(
 }
 
 /** @throws EtcdscopeError `key.notFound`. */
-async function planOnlyLease(cluster: ChangedCluster, key: Uint8Array, lease: WantedLease | undefined) {
+function planOnlyLease(
+  cluster: ChangedCluster,
+  key: Uint8Array,
+  current: KeyValue | undefined,
+  lease: WantedLease | undefined,
+) {
   if (!lease) {
     const names = ['ignoreValue', 'lease', 'ttl'].map(optionName);
     return refusedChange(l10n.t('Nothing was written: {0} requires {1} or {2}, and takes no value.', ...names));
   }
-  const current = await readKey(cluster.store, key);
   if (!current) {
     throw new EtcdscopeError('key.notFound', { key: keyText(key) });
   }
@@ -170,6 +188,8 @@ interface WriteOptions extends Pick<ShapeType<typeof input>, 'exact' | 'skipVali
   readonly lease?: WantedLease | undefined;
   /** The state that the write replaces; undefined for a new key. */
   readonly before: KeyValue | undefined;
+  /** True if the content is what to store, apart from its encryption. Unlike with `exact`, its format is reviewed. */
+  readonly isEncoded?: boolean;
   /** Set if a person has typed the value, and can answer. As in the editor, its last line break is then kept. */
   readonly interactive?: {
     /** Asks about the objection of a review, if it has one. @throws EtcdscopeError `cancelled` if the user declines. */
@@ -192,7 +212,10 @@ export async function keyWrite(
     return await checkedWrite(cluster, key, content, options, context);
   } catch (error) {
     throwUnless(error, 'edit.invalid');
-    return refusedChange(l10n.t('Nothing was written.'), ...invalidValueLines(error, options));
+    return refusedChange(
+      l10n.t('Nothing was written.'),
+      ...invalidValueLines(error, options.interactive ? undefined : 'exact'),
+    );
   }
 }
 
@@ -259,8 +282,9 @@ async function prepareValue(
   cluster: ChangedCluster,
   target: ConnectionKey,
   content: Uint8Array,
-  { exact: isExact = false, before, interactive }: WriteOptions,
+  { exact = false, isEncoded = false, before, interactive }: WriteOptions,
 ) {
+  const isExact = exact || isEncoded;
   const { atRest, store } = cluster;
   const { key } = target;
   const given = await decrypted(atRest, target, content);
@@ -321,6 +345,7 @@ async function planWrite(
   const described = await describeWrite(key, before?.value, value, store.etcdPrefixes, context, { showsValue: true });
   return {
     effects: [{ action: before ? 'overwrite' : 'create', key }],
+    plan: planWithLease(cluster, { key, before, value }, lease),
     ...questionOf(configuration, {
       question: before ? l10n.t('Replace the value of {0}?', quoted(key)) : l10n.t('Create the key {0}?', quoted(key)),
       confirmLabel: before ? l10n.t('Replace') : l10n.t('Create'),
@@ -370,7 +395,7 @@ async function planWrite(
  * Returns a text without the line break that `get`, `echo` and most editors add, if the stored text has none. Otherwise
  * undefined.
  */
-function withoutAddedLineEnd(
+export function withoutAddedLineEnd(
   key: Uint8Array,
   content: Uint8Array,
   stored: Uint8Array,
@@ -415,7 +440,8 @@ async function encoded(
 /** Maximum number of problems that are named. */
 const maxProblems = 5;
 
-function invalidValueLines(error: EtcdscopeError, { interactive }: WriteOptions): Lines {
+/** @param option The one with which the value can be written anyway. */
+export function invalidValueLines(error: EtcdscopeError, option: string | undefined): Lines {
   if (isEditError(error)) {
     return error.problems
       .slice(0, maxProblems)
@@ -425,8 +451,8 @@ function invalidValueLines(error: EtcdscopeError, { interactive }: WriteOptions)
   }
   return [
     describeInvalidValue(error),
-    !interactive &&
-      l10n.t('Only if the programs that read this key accept these bytes, write them with {0}.', optionName('exact')),
+    option &&
+      l10n.t('Only if the programs that read this key accept these bytes, write them with {0}.', optionName(option)),
   ];
 }
 

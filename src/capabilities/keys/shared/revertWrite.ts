@@ -3,17 +3,9 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
-import { EtcdscopeError, throwUnless } from '#core/base/errors';
+import { EtcdscopeError } from '#core/base/errors';
 import { formatLeaseId, type KeyValue } from '#core/base/keyValue';
-import type { ConnectionKey } from '#core/connections/connectionConfiguration';
-import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { isEncryptedAtRest } from '#core/values/atRestLabel';
-import { decodeValue } from '#core/values/decodeValue';
-import { unpackValue } from '#core/values/unpackValue';
-import { kubernetesObject, writeIgnoringStatus } from '#core/writes/concurrentChanges';
-import { Generations } from '#core/writes/generations';
-import { revertFields } from '#core/writes/undoFields';
-import { changedValue, type ValueCodec } from '#core/writes/valueCodec';
+import { writeIgnoringStatus } from '#core/writes/concurrentChanges';
 import { expectedState } from '#core/writes/writeAttempts';
 import { quoted } from '#report/keyInput';
 import { firstNames, nameText, numberText } from '#report/messageText';
@@ -21,12 +13,12 @@ import { type ClusterChange, noChange, questionOf, refusedChange } from '../../c
 import { describeWrite } from '../../describeWrite';
 import { valueCodec } from '../../encryption/shared/connectionCodec';
 import { decrypting } from '../../encryption/shared/decrypting';
-import { isObjectKey } from '../../values/shared/documentFormat';
-import { mergeDocument } from '../../values/shared/mergeDocument';
 import { singleOutcome } from '../applyPlan';
+import { singlePlan } from '../plans/keyPlan';
 import { gateChange } from '../writeGate';
 import { type ChangedCluster, objectReader, undoLine } from './changedCluster';
 import { bypassLine, connectionLine, fieldLines } from './changeLines';
+import { type RevertedValue, revertValue } from './revertValue';
 
 /** A write that has replaced one value of a key with a different one. The values are as they were stored. */
 export interface PastWrite {
@@ -36,15 +28,6 @@ export interface PastWrite {
   readonly after: Uint8Array;
   /** The leases of the key before and after the write; 0n for none. */
   readonly leases?: readonly [before: bigint, after: bigint];
-}
-
-interface RevertedValue {
-  /** What to store. The same array as the current value if nothing is left to take back. */
-  readonly value: Uint8Array;
-  /** The fields of the write that have been changed again since. */
-  readonly conflicts: readonly string[];
-  /** True if the later changes cannot be separated from the write, so that `value` has none of them. */
-  readonly discardsAll?: boolean;
 }
 
 const maxNamedConflicts = 5;
@@ -84,6 +67,7 @@ export async function revertWrite(
   const title = l10n.t('Reverting the write of revision {0} changes:', revision);
   const change: ClusterChange = {
     effects: [{ action: 'overwrite', key }],
+    plan: singlePlan(cluster, { key, before: current, value: reverted.value, lease: lease ?? current.lease }),
     ...questionOf(configuration, {
       question: warning
         ? l10n.t('Revert the change to {0}, and overwrite later changes?', quoted(key))
@@ -148,56 +132,4 @@ function describeConflict({ conflicts, discardsAll }: RevertedValue): string | u
   }
   const fields = firstNames(conflicts, maxNamedConflicts, nameText);
   return conflicts.length > 0 ? l10n.t('⚠ The revert overwrites later changes to: {0}.', fields) : undefined;
-}
-
-async function revertValue(
-  { configuration, etcdPrefixes, store: reader }: ChangedCluster,
-  codec: ValueCodec,
-  { key, before, after }: PastWrite,
-  current: KeyValue,
-): Promise<RevertedValue> {
-  if (equalBytes(before, after)) {
-    return { value: current.value, conflicts: [] };
-  }
-  const former = await codec.plaintextOf(key, before);
-  const written = await codec.plaintextOf(key, after);
-  const now = await codec.plaintextOf(key, current.value);
-  const isUnchanged = equalBytes(written, now);
-  if ([former, now].some(isEncryptedAtRest)) {
-    return { value: before, conflicts: [], discardsAll: !isUnchanged };
-  }
-  const store = async (value: Uint8Array) => {
-    const plaintext = await new Generations({ reader, codec }).continue({ key, value }, now);
-    return changedValue(codec, current, same => (equalBytes(plaintext, same) ? same : plaintext));
-  };
-  const decoded = decodeValue(key, now);
-  let merged: { readonly plaintext: Uint8Array; readonly conflicts: readonly string[] } | undefined;
-  if (kubernetesObject(decoded) && isObjectKey(key, etcdPrefixes)) {
-    merged = await revertFields(decodeValue(key, written), decodeValue(key, former), decoded);
-  } else if (!isUnchanged) {
-    merged = await mergeContents({ connectionId: configuration.id, key }, [written, former, now], etcdPrefixes);
-  }
-  if (merged) {
-    return { value: await store(merged.plaintext), conflicts: merged.conflicts };
-  }
-  return { value: await store(former), conflicts: [], discardsAll: !isUnchanged };
-}
-
-/** Merges JSON by its fields and other text by its lines, as a save does. Returns undefined for any other value. */
-async function mergeContents(
-  target: ConnectionKey,
-  [base, edited, plaintext]: readonly [written: Uint8Array, former: Uint8Array, now: Uint8Array],
-  etcdPrefixes: EtcdPrefixes,
-) {
-  const { layers } = unpackValue(plaintext);
-  const document = { target, ...(layers.length > 0 && { layers }) };
-  const merged = await mergeDocument(document, { base, edited }, { plaintext, isRecreated: false }, etcdPrefixes).catch(
-    error => void throwUnless(error, 'edit.invalid'),
-  );
-  if (!merged || 'reason' in merged) {
-    return undefined;
-  }
-  const { value, conflicts, lineConflicts } = merged;
-  const lines = presentItems([lineConflicts && l10n.t('the same lines'), ...(lineConflicts?.discarded ?? [])]);
-  return { plaintext: value, conflicts: [...conflicts, ...lines] };
 }

@@ -6,12 +6,14 @@ import { maxLeaseSeconds } from '#core/base/leaseId';
 import { parseTypedDuration } from '#core/base/typedDuration';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import type { Lease } from '#core/etcd/leases';
+import type { PlannedChange } from '#core/writes/changePlan';
 import { writeIgnoringStatus } from '#core/writes/concurrentChanges';
 import { expectedState } from '#core/writes/writeAttempts';
 import { quoted } from '#report/keyInput';
 import { durationText } from '#report/messageText';
 import { field } from '../../capability';
 import { type ClusterChange, noChange, questionOf, routine } from '../../clusterChange';
+import { type KeyPlan, singlePlan } from '../plans/keyPlan';
 import { type ChangedCluster, objectReader } from './changedCluster';
 import { connectionLine, kubernetesLine } from './changeLines';
 import { singleWrite } from './undoableWrite';
@@ -68,6 +70,23 @@ export async function writeWithLease<T>(
   }
 }
 
+/** No lease has a negative ID. */
+const newLeaseId = -1n;
+
+/** Returns the plan that writes one key. @param wanted Undefined if the key keeps its lease. */
+export function planWithLease(
+  cluster: ChangedCluster,
+  write: Omit<PlannedChange, 'lease'>,
+  wanted: WantedLease | undefined,
+): KeyPlan {
+  if (wanted === undefined || wanted === 'none') {
+    return singlePlan(cluster, { ...write, lease: wanted ? 0n : (write.before?.lease ?? 0n) });
+  }
+  return 'seconds' in wanted
+    ? { ...singlePlan(cluster, { ...write, lease: newLeaseId }), newLeases: new Map([[newLeaseId, wanted.seconds]]) }
+    : singlePlan(cluster, { ...write, lease: wanted.existing.id });
+}
+
 /** Returns the line of a question about the lease that a key gets. */
 export function describeWantedLease(wanted: WantedLease): string {
   if (wanted === 'none') {
@@ -105,6 +124,7 @@ export function leaseChange(cluster: ChangedCluster, shown: KeyValue, wanted: Wa
   const { done, ...texts } = phraseLeaseChange(quoted(key), wanted);
   return {
     effects: [{ action: 'overwrite', key }],
+    plan: planWithLease(cluster, { key, before: shown, value: shown.value }, wanted),
     ...questionOf(configuration, {
       ...texts,
       lines: [

@@ -27,6 +27,8 @@ export interface EarlierAnalysis extends Pick<SpaceReport, 'revision' | 'prefixe
 export interface SpaceAnalysis {
   readonly name: string;
   readonly report: SpaceReport;
+  /** Set if only the keys with this prefix were measured. */
+  readonly prefix?: Uint8Array;
   /** The prefixes of the API servers that are known. Defaults to the usual ones. */
   readonly registries?: readonly string[];
   /** In milliseconds since 1970. */

@@ -10,11 +10,13 @@ import { measureSpace, type SpaceReport } from '#core/inspection/measureSpace';
 import type { SpaceArea, SpaceTotals } from '#core/inspection/spaceTotals';
 import { keyText } from '#core/keyspace/keyText';
 import { prefixesOfBoth } from '#core/kubernetes/registryObjects';
+import { prefixFromInput } from '#report/keyInput';
 import { textLanguage } from '#report/messageText';
 import { dateTimeText } from '#report/timeText';
 import { csvFromRows } from '#report/writers/dataFormats';
 import { type Capability, inputOf, jsonFormat, readOptions } from '../../capability';
 import { delimiterField } from '../../keyContent';
+import { namespaceFields, prefixField } from '../../nameFields';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 import type { DatabaseSpace, SpaceAnalysis } from './spaceAnalysis';
@@ -23,7 +25,7 @@ import { type SpaceButton, spaceView, withoutValueText } from './spaceView';
 
 export const spaceCapability: Capability<
   'keyspace',
-  { readonly delimiter?: string | undefined },
+  { readonly prefix?: string | undefined; readonly delimiter?: string | undefined },
   SpaceAnalysis,
   SpaceButton
 > = {
@@ -31,13 +33,15 @@ export const spaceCapability: Capability<
   description: l10n.t('Shows which prefixes and keys take the space, and which are written most often.'),
   needs: 'keyspace',
   effect: 'reads',
-  input: inputOf({ delimiter: delimiterField() }),
-  run: async (source, { delimiter = '/' }, context) => {
+  input: inputOf({ prefix: prefixField(), ...namespaceFields(), delimiter: delimiterField() }),
+  run: async (source, { prefix: typed = '', delimiter = '/' }, context) => {
     const { configuration, reader } = source;
     const { name } = configuration;
-    const store = currentStore(source);
+    const prefix = prefixFromInput(typed);
+    // The database files say nothing about a part of the keys.
+    const store = prefix.length === 0 ? currentStore(source) : undefined;
     const [report, facts] = await Promise.all([
-      measureSpace(reader, { ...readOptions(context), delimiter }),
+      measureSpace(reader, { ...readOptions(context), delimiter, prefixes: [prefix] }),
       store &&
         (store.isKine ? collectKineFacts : collectFacts)(store, {
           skipsHandshakes: true,
@@ -64,6 +68,7 @@ export const spaceCapability: Capability<
     return {
       name,
       report,
+      ...(prefix.length > 0 && { prefix }),
       registries,
       takenAt,
       time,

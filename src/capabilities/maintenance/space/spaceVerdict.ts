@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { SpaceArea } from '#core/inspection/spaceTotals';
 import { roomyQuotaUse } from '#core/operations/plan';
 import { shownKey } from '#report/keyInput';
-import { bytesText, durationText, nameText, numberText, textLanguage } from '#report/messageText';
+import { bytesText, durationText, keysText, nameText, numberText, textLanguage } from '#report/messageText';
 import { shareText } from '#report/quantityText';
 import type { ReportView } from '#report/reportView';
 import { withoutPeriod } from '#report/sentences';
@@ -37,6 +37,15 @@ function ownVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
       report.isIncomplete || analysis.isPartial
         ? l10n.t('There are no keys in the part that could be read')
         : l10n.t('There are no keys here');
+    return { level: 'information', sentence, detail: '' };
+  }
+  if (analysis.prefix) {
+    const sentence = l10n.t(
+      '{0} has {1} with {2}',
+      nameText(shownKey(analysis.prefix)),
+      keysText(root.keys),
+      bytesText(root.bytes),
+    );
     return { level: 'information', sentence, detail: '' };
   }
   const main = mainArea(root);

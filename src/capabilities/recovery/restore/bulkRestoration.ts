@@ -10,13 +10,16 @@ import { mustStayAsWritten } from '#core/restoration/checkRestored';
 import {
   carryOutRestoration,
   type FormerKey,
+  groupsOfRestoration,
   planRestoration,
   type RestorationPlan,
+  restorationPages,
 } from '#core/restoration/restoration';
 import { findRestoreObstacles, type Obstacles } from '#core/restoration/restoreObstacles';
 import type { AppliedChange } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
 import { Generations } from '#core/writes/generations';
+import { revisionsOf } from '#core/writes/revisionList';
 import { hasApiServer } from '#core/writes/runningApiServers';
 import { settleChanges } from '#core/writes/settleChanges';
 import { valueToWrite } from '#core/writes/valueToWrite';
@@ -37,10 +40,12 @@ import {
 import { describeWrite } from '../../describeWrite';
 import { writeOf } from '../../keys/applyPlan';
 import { outcomeSentences } from '../../keys/outcomeSentences';
+import type { KeyPlan } from '../../keys/plans/keyPlan';
 import { recoveryNoteOf } from '../../keys/recoveryNote';
 import { takenOverText, takeOver, withHeld } from '../../keys/runningProcesses';
 import { type ChangedCluster, withReason } from '../../keys/shared/changedCluster';
 import { bypassLine, connectionLine, maxListedKeys } from '../../keys/shared/changeLines';
+import { corruptionLines, isFromOtherCluster } from '../../keys/shared/changeSource';
 import { withoutOwnerText } from '../../keys/shared/omittedObjects';
 import { writesOfRestoration } from '../../keys/shared/plannedWrites';
 import { canUndo } from '../../keys/shared/undoableWrite';
@@ -61,7 +66,7 @@ import {
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { doubtLines } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
-import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
+import { existingLeases, sidesOf, sourceLine } from './restoreSource';
 
 export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix'>, Pick<GateOptions, 'skipValidation'> {
   /** True if each key is read at the revision before its own deletion. */
@@ -218,8 +223,12 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
     obstacles.ownersUnknown.length > 0
       ? l10n.t('Operators can replace the objects that cannot be decrypted, and set new passwords.')
       : neighbor;
+  const omissions = [...corruption, ...compared.notes.flatMap(note => note || []), ...lostTexts(plan)];
   const restoring = (confirmLabel: string, chosen: readonly ListedDifference[]): KeysRestoration => ({
     effects: chosen.map(({ key, kind }) => ({ action: kind === 'changed' ? 'overwrite' : 'create', key })),
+    plan: keyPlanOf(planned, chosen, obstacles),
+    omissions,
+    isPartial: plan.held.length > 0,
     ...questionOf(cluster.configuration, {
       question: l10n.t('Restore {0}?', keysText(chosen.length)),
       confirmLabel,
@@ -243,7 +252,7 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
       }
       const held = plan.held.map(({ key }) => key);
       const outcome = withHeld(await restore(planned, chosen, now, context), held);
-      return withWarnings(outcome, [...corruption, ...compared.notes.flatMap(note => note || []), ...lostTexts(plan)]);
+      return withWarnings(outcome, omissions);
     },
   });
   const conflicts = new Set(conflicting.map(keyText));
@@ -262,6 +271,30 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
         !isOther &&
         restoring(l10n.t('Restore Only Deleted Keys ({0})', numberText(deleted.length)), deleted),
     ]),
+  };
+}
+
+function chosenParts({ parts }: RestorationPlan, chosen: readonly ListedDifference[]): RestorationPlan['parts'] {
+  const wanted = new Set(chosen.map(({ key }) => keyText(key)));
+  return parts.map(part => part.filter(({ key }) => wanted.has(keyText(key))));
+}
+
+function keyPlanOf(
+  { cluster, source, restoration }: Planned,
+  chosen: readonly ListedDifference[],
+  { bindings }: Obstacles,
+): KeyPlan {
+  const bound = { ...restoration, parts: chosenParts(restoration, chosen), bindings };
+  return {
+    cluster,
+    count: chosen.length,
+    groupOf: groupsOfRestoration(bound),
+    async *pages(options) {
+      // A key that has changed since the comparison is no row, because it is left alone.
+      for await (const { changes } of restorationPages(sidesOf(cluster, source).from, cluster.store, bound, options)) {
+        yield changes;
+      }
+    },
   };
 }
 
@@ -313,10 +346,9 @@ async function restore(
 ): Promise<RestorationOutcome> {
   const { configuration } = cluster;
   const store = await writer(cluster);
-  const wanted = new Set(chosen.map(({ key }) => keyText(key)));
-  const parts = restoration.parts.map(part => part.filter(({ key }) => wanted.has(keyText(key))));
+  const parts = chosenParts(restoration, chosen);
   const keys = parts.flat().map(({ key, expectedModRevision: modRevision }) => ({ key, modRevision }));
-  const task = l10n.t('Restoring {0}', keysText(wanted.size));
+  const task = l10n.t('Restoring {0}', keysText(chosen.length));
   const { applied, compacted, reason } = await runWithJournal(
     store,
     { connectionId: configuration.id, task, keys, isRepeatable: true },
@@ -325,7 +357,7 @@ async function restore(
         sidesOf(cluster, source).from,
         store,
         { ...restoration, parts, bindings },
-        { signal, onProgress: done => progress?.(done / wanted.size) },
+        { signal, onProgress: done => progress?.(done / chosen.length) },
       ),
   );
   const range = prefixRange(compared.prefix);
@@ -337,8 +369,8 @@ async function restore(
   const sentences = [
     ...outcomeSentences(
       applied.filter(({ outcome }) => outcome !== 'conflict'),
-      wanted.size,
-      writtenText(applied, wanted.size, store.etcdPrefixes, cluster.isFollowed),
+      chosen.length,
+      writtenText(applied, chosen.length, store.etcdPrefixes, cluster.isFollowed),
     ),
     conflicts.length > 0 &&
       l10n.t('Not restored, because another client has written them in the meantime: {0}.', namesOf(conflicts)),
@@ -355,12 +387,13 @@ async function restore(
     return { ...compared, differences, notes: [], uids };
   };
   return {
-    level: done === wanted.size && withoutOwner.length === 0 ? 'good' : 'warning',
+    level: done === chosen.length && withoutOwner.length === 0 ? 'good' : 'warning',
     sentence: withReason(cluster, sentences, reason),
     note: await recoveryNoteOf(applied, store.etcdPrefixes),
-    logLine: `Restored ${done} of ${wanted.size} keys on ${configuration.id}, revision ${revision}`,
+    logLine: `Restored ${done} of ${chosen.length} keys on ${configuration.id}, revision ${revision}`,
     changed: [range],
     undo: canUndo(written.map(({ change }) => change)) ? write : undefined,
+    revisions: revisionsOf(applied),
     restored: { applied, uids, withoutOwner, rest: reason && rest },
   };
 }

@@ -16,9 +16,10 @@ import { type ClusterChange, refusedChange } from '../../clusterChange';
 import { optionName } from '../../commandText';
 import { readHistory } from '../../history/historyCapability';
 import type { ChangedCluster } from '../../keys/shared/changedCluster';
+import { corruptionLines, isFromOtherCluster } from '../../keys/shared/changeSource';
 import { keyWrite } from '../../keys/shared/putCapability';
 import type { Source } from '../../source';
-import { corruptionLines, isFromOtherCluster, sidesOf } from './restoreSource';
+import { sidesOf } from './restoreSource';
 import type { FormerState } from './singleRestoration';
 
 const maxOffered = 5;

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import { compareBytes, emptyBytes, equalBytes } from '#core/base/bytes';
-import { EtcdscopeError } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { ShapeType } from '#core/base/shape';
 import { readKey } from '#core/keyspace/readKey';
@@ -16,6 +15,7 @@ import { describeWrite } from '../../describeWrite';
 import { revisionOfKey } from '../../keyContent';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
 import { type ChangedCluster, writableCluster } from '../../keys/shared/changedCluster';
+import { corruptionLines, openChangeSource } from '../../keys/shared/changeSource';
 import { skipValidationField } from '../../keys/writeGate';
 import { collectPage } from '../../listed';
 import { nameField, namespaceFields } from '../../nameFields';
@@ -34,7 +34,7 @@ import { definitionContent } from './definitionContent';
 import { fieldRestoration, revisionChoice } from './editedKey';
 import { newestOfPrefix } from './newestOfPrefix';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
-import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
+import { sidesOf } from './restoreSource';
 import { readFormerState, singleRestoration } from './singleRestoration';
 
 const input = inputOf({
@@ -80,6 +80,7 @@ export const restoreCapability: Capability<'cluster', Input, ClusterChange> = {
   ),
   needs: 'cluster',
   effect: 'changes',
+  changesKeys: true,
   input,
   run: async (target, input, context) => {
     refuseOptions(input, ['overwriteLeased'], findOption(input, ['onlyDeleted']));
@@ -93,7 +94,7 @@ export const restoreCapability: Capability<'cluster', Input, ClusterChange> = {
         l10n.t('Nothing was written: specify either {0} or {1}.', optionName('allDeletions'), other),
       );
     }
-    const source = await openRestoreSource(cluster, input.from, context);
+    const source = await openChangeSource(cluster, input.from, context);
     return planRestore(await resolveScope(cluster, source, input, context), input, context);
   },
   report: change => changeReport(restoreCapability.title, change),
@@ -317,22 +318,6 @@ async function deletedWith(
       ),
     }),
   };
-}
-
-async function openRestoreSource(
-  cluster: ChangedCluster,
-  name: string | undefined,
-  { openSource }: RunContext,
-): Promise<Source> {
-  if (name === undefined) {
-    return cluster;
-  }
-  if (!openSource) {
-    throw new EtcdscopeError('configuration.invalid', { reason: 'unknownConnection', connectionId: name });
-  }
-  const source = await openSource(name);
-  await adoptPrefixes(cluster, source);
-  return source;
 }
 
 /** Adds to a plan how its deletion was told apart from earlier ones. */

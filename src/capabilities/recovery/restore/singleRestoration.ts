@@ -21,9 +21,11 @@ import { numberText, shortened } from '#report/messageText';
 import { type ClusterChange, noChange, questionOf, refusedChange, routine } from '../../clusterChange';
 import { errorAbout } from '../../errorAbout';
 import { singleOutcome } from '../../keys/applyPlan';
+import { singlePlan } from '../../keys/plans/keyPlan';
 import { heldText, takenOverText, takeOver } from '../../keys/runningProcesses';
 import type { ChangedCluster } from '../../keys/shared/changedCluster';
 import { changeLine, connectionLine, fieldLines } from '../../keys/shared/changeLines';
+import { corruptionLines, isFromOtherCluster } from '../../keys/shared/changeSource';
 import { type GateOptions, gateChange, withWarnings } from '../../keys/writeGate';
 import type { Source } from '../../source';
 import type { ListedDifference } from '../compare/differenceList';
@@ -32,7 +34,7 @@ import { leaseToRestore } from './classifyDifferences';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { doubtLines, type Restoration, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
-import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
+import { existingLeases, sidesOf, sourceLine } from './restoreSource';
 
 /** A key of a source, in the state that is to be restored. */
 export interface FormerState {
@@ -131,6 +133,8 @@ export async function singleRestoration(
   });
   const change: ClusterChange<RestorationOutcome> = {
     effects: [{ action: current ? 'overwrite' : 'create', key }],
+    plan: singlePlan(cluster, { key, before: current, value, lease: lease ?? current?.lease ?? 0n }),
+    omissions: corruption,
     ...questionOf(configuration, {
       question: current
         ? l10n.t('Restore the key {0} and overwrite its current value?', quoted(key))

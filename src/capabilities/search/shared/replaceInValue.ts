@@ -20,6 +20,7 @@ import { isEncryptedAtRest } from '#core/values/atRestLabel';
 import { decompressObject, haveSameContent } from '#core/values/compressedStorage';
 import { decodeValue } from '#core/values/decodeValue';
 import type { MessageText } from '#core/values/messageDocument';
+import { listSecrets } from '#core/values/separateSecrets';
 import {
   formatOneLineJsonInThread,
   renderInThread,
@@ -120,7 +121,7 @@ async function replaceInValue(
     return message?.lostField === undefined ? undefined : 'notText';
   }
   const planned = { connectionId, keyValue, content, layers, text, replacements: matches, form, isFormatted };
-  if (isSecret(planned, decoded, etcdPrefixes)) {
+  if (isSecret(planned, decoded, etcdPrefixes) || changesPartOfSecret(planned, etcdPrefixes)) {
     return 'secret';
   }
   return isEditable(message, mode) ? replaceMatches(planned, decoded, etcdPrefixes, isWanted) : 'refused';
@@ -157,6 +158,19 @@ function isSecret(
     isSecretByName(key, etcdPrefixes, value) ||
     containsSecret(form?.messageType ? text : latin1FromBytes(content), 'manifestKinds')
   );
+}
+
+/** Whoever replaces a whole password means it. A match inside one is an accident, and would destroy it. */
+function changesPartOfSecret(planned: PlannedText, etcdPrefixes: EtcdPrefixes): boolean {
+  const { keyValue, text, replacements } = planned;
+  const secretsOf = (each: string) => listSecrets(keyValue.key, bytesFromText(each), etcdPrefixes);
+  const stored = secretsOf(text);
+  if (stored.size === 0) {
+    return false;
+  }
+  const kept = secretsOf(replaceAll(planned).text);
+  const matches = replacements.map(({ start, end }) => latin1FromBytes(bytesFromText(text.slice(start, end))));
+  return [...stored].some(secret => !kept.has(secret) && !matches.some(match => match.includes(secret)));
 }
 
 function isEditable(message: MessageText | undefined, mode: EditMode | undefined): boolean {

@@ -37,6 +37,7 @@ export interface ReviewOptions extends CallOptions {
 }
 
 export interface WriteReview {
+  readonly origin: ValueOrigin;
   /** The gravest reason why a value must not be written unless the user insists. */
   readonly objection?: Objection | undefined;
   /** They are about what the writes change. That there are none does not mean that an object is valid. */
@@ -97,7 +98,7 @@ export async function reviewWrites(
   const findHazards = async (options: CallOptions) => (await hazards?.find(options)) ?? [];
   const all = [...remarks, ...(await findHazards({ signal }))];
   const objection = objections.find(level => all.some(remark => remark.level === level));
-  return { objection, remarks: all, isKubernetes, findHazards };
+  return { origin, objection, remarks: all, isKubernetes, findHazards };
 }
 
 function placeholderRemarks({ decoded, before }: OpenedWrite): readonly ValueRemark[] {

@@ -214,6 +214,8 @@ export interface FactsByCode {
   'configuration.invalid': 'field' | 'release';
   'file.unwritable': 'found' | 'gaps';
   'file.unreadable': 'file' | 'limit' | 'line' | 'message' | 'target' | 'sudo';
+  'plan.invalid': 'line';
+  'plan.hasSecrets': 'names';
   'dump.invalid': 'format' | 'from' | 'line';
   'dump.partial': 'count' | 'needed';
   'dump.unsupported': 'format';

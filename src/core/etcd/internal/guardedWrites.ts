@@ -3,7 +3,7 @@
 import { equalBytes } from '../../base/bytes';
 import { presentItems } from '../../base/collections';
 import { EtcdscopeError, hasCode } from '../../base/errors';
-import type { CallOptions, KeyValue } from '../../base/keyValue';
+import type { CallOptions, KeyValue, RangeResult } from '../../base/keyValue';
 import { type KeyspaceReader, maxRangesTogether } from '../../keyspace/keyspaceReader';
 import type { GuardedWrite, LostWrite } from '../lostWrite';
 import type { CallSettings } from './cluster';
@@ -36,19 +36,12 @@ export class GuardedWrites {
 
   /**
    * Writes different keys in one transaction, see {@link sendOnce}.
-   * @throws {EtcdscopeError} `request.tooLarge` for more than 128 comparisons: two for a key whose value is compared,
-   * otherwise one.
+   * @throws {EtcdscopeError} `request.tooLarge` for more writes than the server accepts.
    */
   async write(
     writes: readonly GuardedWrite[],
     { isReported = false, ...options }: CallOptions & Pick<LostWrite, 'isReported'>,
   ): Promise<GuardedResult> {
-    // etcd limits comparisons as it does operations (etcd-io/etcd, server/etcdserver/api/v3rpc/key.go,
-    // checkTxnRequest).
-    const operations = writes.flatMap(comparisonsOf).length;
-    if (operations > maxRangesTogether) {
-      throw new EtcdscopeError('request.tooLarge', { operations, limit: maxRangesTogether });
-    }
     const since = latestOf(this.history.known?.revision ?? 0n, ...writes.map(write => write.expectedModRevision));
     const find = async (reading: CallOptions = {}) => {
       const revision = await this.revisionOf(writes, since, reading);
@@ -75,7 +68,7 @@ export class GuardedWrites {
   }
 
   /**
-   * Compares the values in the same transaction. If that exceeds the request size limit of etcd (1.5 MiB by default),
+   * Compares the values in the same transaction. If that exceeds etcd's limit of bytes or of comparisons,
    * reads them, and checks the history of the cluster right before the write.
    */
   private async send(writes: readonly GuardedWrite[], options: CallOptions): Promise<GuardedResult> {
@@ -209,10 +202,12 @@ export class GuardedWrites {
     keys: readonly Pick<GuardedWrite, 'key'>[],
     { signal, ...request }: CallOptions & { readonly keysOnly?: boolean; readonly revision?: bigint },
   ): Promise<{ readonly states: readonly (KeyValue | undefined)[]; readonly revision: bigint }> {
-    const results = await this.reader.ranges(
-      keys.map(({ key }) => ({ key, ...request })),
-      { signal },
-    );
+    const results: RangeResult[] = [];
+    for (let from = 0; from < keys.length; from += maxRangesTogether) {
+      const revision = request.revision ?? results[0]?.revision;
+      const requests = keys.slice(from, from + maxRangesTogether).map(({ key }) => ({ key, ...request, revision }));
+      results.push(...(await this.reader.ranges(requests, { signal })));
+    }
     return { states: results.map(({ keyValues }) => keyValues[0]), revision: results[0]?.revision ?? 0n };
   }
 }

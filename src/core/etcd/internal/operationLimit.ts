@@ -36,6 +36,28 @@ export class OperationLimit {
   }
 
   /**
+   * Returns how many of some operations the cluster accepts together, which can be more than the default.
+   * @param probe Sends a transaction that only reads.
+   */
+  async find(wanted: number, probe: (operations: number) => Promise<unknown>): Promise<number> {
+    let accepted = 0;
+    let refused = wanted + 1;
+    for (let tried = wanted; refused - accepted > 1; tried = Math.floor((accepted + refused) / 2)) {
+      try {
+        await probe(tried);
+        accepted = tried;
+      } catch (error) {
+        if (!isTooMany(error)) {
+          throw error;
+        }
+        refused = tried;
+      }
+    }
+    this.max = accepted < wanted ? Math.max(1, accepted) : Math.max(this.max, accepted);
+    return accepted;
+  }
+
+  /**
    * Reads ranges at one revision: in one transaction, or in several if the server refuses their number or the values
    * are too large.
    */

@@ -164,6 +164,8 @@ function describeOtherFormat(format: string | undefined, path: string): string {
   const exportAgain = l10n.t('Export the keys as JSON Lines instead.');
   const dumpAgain = l10n.t('If etcdctl has written it, run etcdctl get again with -w json.');
   switch (format) {
+    case 'plan':
+      return l10n.t('{0} is a saved plan. Write it with etcdscope apply.', path);
     case 'empty':
       return l10n.t('{0} is empty.', path);
     case 'yamlExport':

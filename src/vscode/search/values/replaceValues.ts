@@ -1,20 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { replacementChange } from '#capabilities/search/index';
+import { reviewedReplacement } from '#capabilities/search/index';
 import {
   createReplacer,
   type LeftOut,
-  type PlannedReplacements,
   planReplacements,
   type ReplacementRequest,
-  wantedIn,
-  withoutInvalid,
 } from '#capabilities/search/shared/planReplacements';
-import type { TextChange, ValueReplacer } from '#capabilities/search/shared/replaceInValue';
+import type { TextChange } from '#capabilities/search/shared/replaceInValue';
 import { skippedSentences } from '#capabilities/search/shared/skippedValues';
 import { hexFromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
-import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
-import type { Rewrite } from '#core/writes/rewriteValues';
 import { keysText, shortened } from '#report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';
@@ -102,50 +97,17 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
     return false;
   }
   const replacer = await createReplacer(wanted, reader.etcdPrefixes);
-  const plan = { planned, wanted, replacer, reader, generation };
-  const apply = async (leftOut: LeftOut) => isSaved() && askAndWrite(services, plan, leftOut);
-  return reviewReplacements(services, { connectionId, title, planned, replacer, apply });
-}
-
-interface Plan {
-  readonly planned: PlannedReplacements;
-  readonly wanted: ReplacementRequest;
-  readonly replacer: ValueReplacer;
-  readonly reader: KeyspaceReader;
-  /** The generation of the connection when the values were read. */
-  readonly generation: number | undefined;
-}
-
-/** Returns false if the user declines. */
-async function askAndWrite(
-  services: Services,
-  { planned, wanted, replacer, reader, generation }: Plan,
-  chosen: LeftOut,
-): Promise<boolean> {
-  const { connections } = services;
-  const { connectionId, isConcerned = () => true, canWrite = () => true } = wanted;
-  const { leftOut, kept } = await withoutInvalid(reader, { planned, replacer }, chosen);
-  const omitted = [...leftOut.values()].filter(places => places === 'all').length;
-  const keys = planned.keys.filter(({ key }) => leftOut.get(hexFromBytes(key)) !== 'all');
-  const request = { ...planned, keys, count: planned.count - omitted };
-  if (request.count === 0) {
-    void showInformationMessage(l10n.t('Select at least one change.'));
-    return false;
-  }
-  const cluster = await clusterToChange(services, connectionId);
-  requireGeneration(connections, connectionId, generation);
-  const rewrite: Rewrite = async keyValue => {
-    const { key } = keyValue;
-    const result =
-      isConcerned(key) && canWrite(key) ? await replacer.replace(keyValue, wantedIn(leftOut, key)) : undefined;
-    if (typeof result === 'object') {
-      return result.value;
+  const apply = async (chosen: LeftOut) => {
+    if (!isSaved()) {
+      return false;
     }
-    return result === 'skipped' ? result : undefined;
+    const cluster = await clusterToChange(services, connectionId);
+    requireGeneration(connections, connectionId, generation);
+    const replacements = { planned, wanted, replacer, chosen, reader: () => readableReader(connections, connectionId) };
+    const change = await withCancellableProgress(l10n.t('Checking the new values'), (_report, signal) =>
+      reviewedReplacement(cluster, replacements, { signal }),
+    );
+    return (await confirmAndApply(services, cluster, change)) !== undefined;
   };
-  const parts = { rewrite, reader: () => readableReader(connections, connectionId), notes: skippedSentences(kept) };
-  const change = await withCancellableProgress(l10n.t('Checking the new values'), (_report, signal) =>
-    replacementChange(cluster, request, parts, { signal }),
-  );
-  return (await confirmAndApply(services, cluster, change)) !== undefined;
+  return reviewReplacements(services, { connectionId, title, planned, replacer, apply });
 }

@@ -26,6 +26,7 @@ import { requireWritable, requireWriteAccess } from '../connections/writePermiss
 import { confirmByTyping } from '../dialogs/confirmation';
 import { showInformationMessage, showQuickPick, showWarningMessage, withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
+import { previewOfPlan } from './previewPlan';
 import type { RecentWrite } from './recentWrites';
 
 /**
@@ -81,9 +82,9 @@ export interface AskOptions {
   readonly intro?: readonly string[];
   /**
    * Shows all changes in an editor. Returns the text of a notification that repeats the question, because a dialog
-   * would cover the editor.
+   * would cover the editor. By default, it shows the rows of the plan.
    */
-  readonly preview?: (change: ChangeQuestion) => Promise<string>;
+  readonly preview?: () => Promise<string>;
 }
 
 /**
@@ -93,7 +94,7 @@ export interface AskOptions {
  */
 export async function confirmed<Question extends ChangeQuestion & { readonly alternatives?: readonly Question[] }>(
   change: Question,
-  { skipsDialog = false, intro = [], preview }: AskOptions = {},
+  { skipsDialog = false, intro = [], preview = previewOfPlan(change) }: AskOptions = {},
   last?: NoInfer<Question>,
 ): Promise<Question | undefined> {
   const choices = presentItems([...(change.alternatives ?? []), change, last || undefined]);
@@ -111,7 +112,7 @@ export async function confirmed<Question extends ChangeQuestion & { readonly alt
       ? change.confirmLabel
       : await askWithFewButtons(change, options, presentItems([...labels, preview && show]));
   if (preview && answer === show) {
-    answer = await showInformationMessage(await preview(change), ...labels);
+    answer = await showInformationMessage(await preview(), ...labels);
   }
   const chosen = choices.find(({ confirmLabel }) => confirmLabel === answer);
   const { question: title = '', mustType: expected, typingPrompt: prompt = '' } = chosen ?? {};

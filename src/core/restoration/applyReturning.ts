@@ -5,23 +5,23 @@
  * owners first. The report says which of them have stayed so.
  */
 
-import { batchesOf, runsOf } from '../../base/collections';
-import type { EtcdStore } from '../../etcd/etcdStore';
-import { isEditError } from '../../formats/editError';
-import { isJsonObject, objectAt } from '../../formats/json';
-import { withoutFields } from '../../kubernetes/objectCopies';
-import { renderJson } from '../../kubernetes/renderValue';
-import { decodeValue } from '../../values/decodeValue';
-import { encodeEditInThread } from '../../values/textThread';
+import { batchesOf, runsOf } from '../base/collections';
+import type { EtcdStore } from '../etcd/etcdStore';
+import { isEditError } from '../formats/editError';
+import { isJsonObject, objectAt } from '../formats/json';
+import { withoutFields } from '../kubernetes/objectCopies';
+import { renderJson } from '../kubernetes/renderValue';
+import { decodeValue } from '../values/decodeValue';
+import { encodeEditInThread } from '../values/textThread';
 import {
   type AppliedChange,
   type ApplyOptions,
   applyChanges,
   type ChangeReport,
   transactionLimits,
-} from '../../writes/applyChanges';
-import type { ChangePlan, PlannedChange } from '../../writes/changePlan';
-import { changedValue, type ValueCodec } from '../../writes/valueCodec';
+} from '../writes/applyChanges';
+import type { ChangePlan, PlannedChange } from '../writes/changePlan';
+import { changedValue, type ValueCodec } from '../writes/valueCodec';
 
 export interface ApplyReturningOptions extends ApplyOptions {
   readonly codec: ValueCodec;

@@ -1,0 +1,147 @@
+/** Copies keys from any source to a cluster, where they can overwrite others. */
+
+import * as l10n from '@vscode/l10n';
+import { equalBytes } from '#core/base/bytes';
+import { type BatchLimits, batchesOf, presentItems } from '#core/base/collections';
+import type { KeyValue } from '#core/base/keyValue';
+import { type KeyspaceReader, multiRangeLimits } from '#core/keyspace/keyspaceReader';
+import type { PrefixMapping } from '#core/keyspace/prefixMapping';
+import { walkValues } from '#core/keyspace/walkValues';
+import { registryOfKey } from '#core/kubernetes/registryPath';
+import { renamedCopies } from '#core/writes/renamedCopies';
+import { namesOf, quoted } from '#report/keyInput';
+import { bytesText, keysText, shortened } from '#report/messageText';
+import type { RunContext } from '../capability';
+import { type ClusterChange, refusedChange } from '../clusterChange';
+import { errorAbout } from '../errorAbout';
+import { findLeaseTimes } from '../knownLeases';
+import type { Source } from '../source';
+import { keyWrites, maxWrittenBytes, type WritingOptions, type WritingTexts } from './keyWrites';
+import type { NewLeaseOptions } from './newLeases';
+import type { ChangedCluster } from './shared/changedCluster';
+import { corruptionLines, isFromOtherCluster } from './shared/changeSource';
+
+export interface CopiedKeys {
+  readonly source: Source;
+  /** Reads the source at the revision that is copied. */
+  readonly reader: KeyspaceReader;
+  readonly selection: { readonly keys: readonly Uint8Array[] } | { readonly prefixes: readonly Uint8Array[] };
+  readonly mapping: PrefixMapping;
+  /** What the user must know before. */
+  readonly notes?: readonly string[] | undefined;
+}
+
+export interface CopyOptions
+  extends Omit<WritingOptions, 'newLeases' | 'keepsSecrets' | 'origin'>,
+    Pick<NewLeaseOptions, 'askSeconds'> {
+  readonly overwriteSecrets?: boolean | undefined;
+  /** True to grant a lease for each lease of the source that the cluster does not have. */
+  readonly newLeases?: boolean | undefined;
+}
+
+/** @throws EtcdscopeError whatever reading throws. */
+export async function keyCopies(
+  cluster: ChangedCluster,
+  copied: CopiedKeys,
+  options: CopyOptions,
+): Promise<ClusterChange> {
+  const { source, reader, mapping, notes = [] } = copied;
+  const { overwriteSecrets, newLeases, askSeconds, ...writing } = options;
+  const all = await readCopied(copied, options).catch(error => {
+    throw errorAbout(error, { connectionId: source.configuration.id, prefix: mapping.from });
+  });
+  if (!all) {
+    const limit = bytesText(maxWrittenBytes);
+    return refusedChange(
+      l10n.t('Nothing was copied: these keys have more than {0}. Copy fewer directories at a time.', limit),
+    );
+  }
+  if (all.length === 0) {
+    return refusedChange(l10n.t('There is nothing to copy: no such keys exist.'));
+  }
+  const found = all.filter(({ isValueMissing }) => !isValueMissing);
+  const withoutValue = all.length - found.length;
+  const { copies, encrypted, kubernetes, unnamed } = renamedCopies(found, mapping, reader.etcdPrefixes);
+  const omitted = presentItems([
+    withoutValue > 0 && l10n.t('Not copied, because no file has their values: {0}.', keysText(withoutValue)),
+    encrypted.length > 0 &&
+      l10n.t('Not copied, because they can only be decrypted under their own names: {0}.', namesOf(encrypted)),
+    kubernetes.length > 0 &&
+      l10n.t('Not copied, because the name, namespace and kind are also part of the object: {0}.', namesOf(kubernetes)),
+    unnamed.length > 0 && l10n.t('Not copied, because nothing would be left of their names: {0}.', namesOf(unnamed)),
+  ]);
+  if (copies.length === 0) {
+    return refusedChange(...omitted);
+  }
+  const from = shortened(source.configuration.name);
+  const to = shortened(cluster.configuration.name);
+  const hasObjects = copies.some(({ key }) => registryOfKey(key, reader.etcdPrefixes) !== undefined);
+  const texts: WritingTexts = {
+    source: equalBytes(mapping.from, mapping.to)
+      ? l10n.t('From: {0}', from)
+      : l10n.t('From: {0}, with {1} in place of {2}', from, quoted(mapping.to), quoted(mapping.from)),
+    question: keys => l10n.t('Copy {0} to {1}?', keys, to),
+    confirmLabel: l10n.t('Copy'),
+    task: l10n.t('Copying keys'),
+    done: (keys, total) => l10n.t('Copied {0} of {1} to {2}.', keys, total, to),
+    nothing: keys => l10n.t('There is nothing to copy: all {0} are already the same.', keys),
+    notes,
+    warnings: [...omitted, ...(await corruptionLines(source)).map(line => line.replace(/^⚠ /, ''))],
+    isFromOtherCluster: hasObjects && (await isFromOtherCluster(cluster, source)),
+  };
+  const leases = [...new Set(copies.map(({ lease }) => lease))].filter(lease => lease !== 0n);
+  const times = await findLeaseTimes(source, leases);
+  return keyWrites(cluster, copies, texts, {
+    ...writing,
+    keepsSecrets: !overwriteSecrets,
+    newLeases: {
+      isWanted: newLeases === true,
+      findSeconds: id => {
+        const time = times.get(id);
+        return time && Math.max(1, time.remaining);
+      },
+      // Less time was left, or more, when an earlier copy was made.
+      fitsEarlierGrant: (id, seconds) => seconds <= (times.get(id)?.granted ?? 0),
+      askSeconds,
+    },
+  });
+}
+
+/** Returns undefined if the values are too large to copy together. */
+async function readCopied(
+  { reader, selection }: CopiedKeys,
+  { signal, progress }: RunContext,
+): Promise<readonly KeyValue[] | undefined> {
+  const pages =
+    'keys' in selection
+      ? readSingle(reader, selection.keys, signal)
+      : walkValues(reader, selection.prefixes, { signal, allowsMissingValues: true });
+  const found: KeyValue[] = [];
+  let bytes = 0;
+  for await (const { keyValues, walked, total } of pages) {
+    for (const keyValue of keyValues) {
+      found.push(keyValue);
+      bytes += keyValue.key.length + keyValue.value.length;
+    }
+    if (bytes > maxWrittenBytes) {
+      return undefined;
+    }
+    progress?.(walked / Math.max(1, total));
+  }
+  return found;
+}
+
+/** The keys that are read together. Their values can have 24 MiB. */
+const together: BatchLimits<Pick<KeyValue, 'key'>> = { ...multiRangeLimits, maxItems: 16 };
+
+async function* readSingle(reader: KeyspaceReader, keys: readonly Uint8Array[], signal: AbortSignal | undefined) {
+  let walked = 0;
+  for (const requests of batchesOf(
+    keys.map(key => ({ key, allowsMissingValues: true })),
+    together,
+  )) {
+    const results = await reader.ranges(requests, { signal });
+    walked += requests.length;
+    yield { keyValues: results.flatMap(({ keyValues }) => keyValues), walked, total: keys.length };
+  }
+}

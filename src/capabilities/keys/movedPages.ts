@@ -1,0 +1,51 @@
+/** The rows of a move, or of a copy that overwrites nothing. */
+
+import * as l10n from '@vscode/l10n';
+import { concatBytes, startsWithBytes } from '#core/base/bytes';
+import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions } from '#core/base/keyValue';
+import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
+import type { MoveRequest } from '#core/writes/changeJournal';
+import { type PlannedChange, withCurrentStates } from '#core/writes/changePlan';
+import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
+import { type CopyRewrite, findRenameObstacle, isMoveRepeatable } from '#core/writes/moveKeys';
+
+export async function* movedPages(
+  store: KeyspaceReader,
+  { from, to, isPrefix, isCopy }: MoveRequest,
+  { revision, rewrite, signal }: CallOptions & { readonly revision: bigint; readonly rewrite: CopyRewrite | undefined },
+): AsyncGenerator<readonly PlannedChange[]> {
+  const reader = readerAtRevision(store, revision);
+  const options = { signal };
+  for await (const page of isPrefix
+    ? keyPagesBelow(reader, from, options)
+    : readKeyPages(reader, [{ key: from }], options)) {
+    const renamed = page
+      .map(source => ({ source, key: concatBytes(to, source.key.subarray(from.length)) }))
+      .filter(({ source, key }) => !findRenameObstacle(source, key, store.etcdPrefixes));
+    const changes: PlannedChange[] = [];
+    for await (const [{ source, key }, taken] of withCurrentStates(reader, renamed, { signal, keysOnly: true })) {
+      const isFreed = isPrefix && !isCopy && startsWithBytes(key, from);
+      const value = (await rewrite?.(source)) ?? source.value;
+      if ((!taken || isFreed) && value !== 'unreviewed') {
+        changes.push({ key, value, lease: source.lease, ...(!isCopy && { movedFrom: source }) });
+      }
+    }
+    yield changes;
+  }
+}
+
+/** From `/a/a/` to `/a/`, the key `/a/a/a/x` gets a name that a different key can have to give up first. */
+export async function describeOverlap(reader: KeyspaceReader, request: MoveRequest): Promise<string | undefined> {
+  const { from, to, isCopy } = request;
+  if (isCopy || isMoveRepeatable(request)) {
+    return undefined;
+  }
+  const { count } = await reader.range({
+    ...prefixRange(concatBytes(from, from.subarray(to.length))),
+    countOnly: true,
+  });
+  return count > 0
+    ? l10n.t('Some new names are below the old prefix. Move the keys to a different prefix first.')
+    : undefined;
+}

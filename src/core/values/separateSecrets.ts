@@ -1,0 +1,68 @@
+/** Separates a value into its secrets and the rest, to compare values without keeping their secrets. */
+
+import { latin1FromBytes } from '../base/bytes';
+import type { EtcdPrefixes } from '../kubernetes/registryPath';
+import { hasHiddenMark } from '../secrets/secretText';
+import { type ConcealOptions, hasDuplicateNames } from '../secrets/secretValue';
+import { concealValue, defaultMaxSize } from './concealValue';
+import { decodeContent } from './unpackValue';
+
+export interface SeparatedValue {
+  /** As Latin-1. If they cannot be told from the rest, the whole value is the only secret. */
+  readonly secrets: ReadonlySet<string>;
+  /** The value with the same text in the place of each secret. It is only good for a comparison. */
+  readonly rest: Uint8Array;
+}
+
+/** Returns the secrets of a decrypted value. Bytes that are not text count as a secret. Never throws. */
+export function separateSecrets(
+  key: Uint8Array,
+  plaintext: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+  options: Pick<ConcealOptions, 'wasEncrypted' | 'hidesOpaque'>,
+): SeparatedValue {
+  const { secrets, rest } = collectSecrets(key, plaintext, etcdPrefixes, { ...options, judgesCopies: true });
+  const {
+    format,
+    text = '',
+    object,
+    layers,
+    unknownFields,
+    structure,
+    problem,
+  } = decodeContent(key, plaintext, etcdPrefixes);
+  const hasUnjudgedParts =
+    (object !== undefined && (unknownFields ?? structure ?? problem) !== undefined) ||
+    (format === 'json' && hasDuplicateNames(text, object ?? null)) ||
+    // The packed bytes mix a secret with what surrounds it, and beyond a limit, secrets are hidden without a call.
+    (secrets.size > 0 && (layers !== undefined || hasHiddenMark(latin1FromBytes(rest)))) ||
+    // What is too deep is hidden without its content.
+    secrets.has('');
+  return hasUnjudgedParts
+    ? { secrets: new Set([latin1FromBytes(plaintext)]), rest: Uint8Array.of() }
+    : { secrets, rest };
+}
+
+/** Returns the secrets that are hidden when a value is shown, as Latin-1. */
+export function listSecrets(key: Uint8Array, plaintext: Uint8Array, etcdPrefixes: EtcdPrefixes): ReadonlySet<string> {
+  return collectSecrets(key, plaintext, etcdPrefixes, { maxSize: Math.max(plaintext.length, defaultMaxSize) }).secrets;
+}
+
+function collectSecrets(
+  key: Uint8Array,
+  plaintext: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+  options: Omit<ConcealOptions, 'replacement'>,
+): SeparatedValue {
+  const secrets = new Set<string>();
+  const replacement = (secret: Uint8Array) => {
+    secrets.add(latin1FromBytes(secret));
+    return '(secret)';
+  };
+  return { secrets, rest: concealValue(key, plaintext, etcdPrefixes, { ...options, replacement }) };
+}
+
+/** Returns true if the first value has a secret that the second lacks. */
+export function hasOtherSecret(one: SeparatedValue, other: SeparatedValue): boolean {
+  return [...one.secrets].some(secret => !other.secrets.has(secret));
+}
