@@ -95,6 +95,24 @@ describe('everything that writes a value @slow', function () {
       modes: both,
       write: async ({ key, value }) => inTerminal('import', await exportOf(key, value)),
     },
+    'import --atomic': {
+      through: ['atomicChange.ts'],
+      modes: both,
+      write: async ({ key, value }) => {
+        const keys = JSON.stringify({ [key]: value, '/second': 'key' });
+        await inTerminal('import', await fileWith(keys), '--format=map', '--atomic');
+      },
+    },
+    apply: {
+      through: ['applyCapability.ts'],
+      modes: both,
+      write: async ({ key, value }) => {
+        const plan = join(temporaryFolder(), 'plan.jsonl');
+        const unchecked = ['--skip-validation', '--include-secrets', '--save-plan', plan];
+        await inTerminal('import', await exportOf(key, value), ...unchecked);
+        await inTerminal('apply', plan);
+      },
+    },
     restore: {
       through: ['singleRestoration.ts'],
       modes: both,

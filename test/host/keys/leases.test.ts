@@ -90,7 +90,7 @@ describe('leases, and commands for values', function () {
       assert.match(detail, /^New leases: 1, .* DELETED when they expire: 1 key\./m);
       assert.match(detail, /^No longer expire: 1 key\.$/m);
       const preview = vscode.window.activeTextEditor?.document.getText() ?? '';
-      assert.match(preview, /^\+ \/gone {2}will be deleted in 2 h.*, when its lease expires$/m);
+      assert.match(preview, /^\+ \/gone {2}new · will be deleted in 2 h.*, when its lease expires$/m);
       assert.match(preview, /^~ \/kept {2}will be deleted in \d+ min.*, when its lease expires$/m);
       assert.match(preview, /^~ \/session {2}no longer expires$/m);
     } finally {
