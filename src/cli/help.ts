@@ -44,12 +44,8 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     move: ['/app/ /app2/ --prefix --dry-run', '/app/config /app/settings --dry-run'],
     replace: ['db.old db.new --prefix /app/ --dry-run', 'db.old db.new --prefix /app/ --atomic --yes'],
     delete: ['cm/app-config -n shop --yes', '/app/ --prefix --dry-run'],
-    import: ['keys.jsonl --dry-run', 'keys.jsonl --yes'],
-  },
-  'Apply or undo': {
     apply: ['plan.jsonl --dry-run', 'plan.jsonl --yes'],
     revert: ['500-510,520 --dry-run', '500-510 --prefix /app/ --from backup.db --dry-run'],
-    restore: ['cm/app-config -n shop --yes', 'ns/shop --from backup.db --dry-run'],
   },
   'Back up': {
     'snapshot save': ['today.db', 'today.db --member member1 --overwrite'],
@@ -60,6 +56,8 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     'snapshot schedule': ['systemd', 'kubernetes --schedule every-6-hours'],
     export: ['/app/ --out keys.jsonl', 'cm -n shop -o yaml'],
     manifests: ['-n shop --out shop.yaml', 'deploy/web -n shop --snapshot backup.db'],
+    restore: ['cm/app-config -n shop --yes', 'ns/shop --from backup.db --dry-run'],
+    import: ['keys.jsonl --dry-run', 'keys.jsonl --yes'],
   },
   Check: {
     audit: ['', '--snapshot backup.db -o junit'],
