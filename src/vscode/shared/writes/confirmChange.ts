@@ -107,10 +107,12 @@ export async function confirmed<Question extends ChangeQuestion & { readonly alt
   );
   const show = l10n.t('Show Changes');
   const options = { modal: true, detail: [...intro, ...lines].join('\n') };
+  // The preview must not push a choice off the buttons.
+  const hasRoom = labels.length !== maxButtons;
   let answer =
     skipsDialog && !change.hasHazards
       ? change.confirmLabel
-      : await askWithFewButtons(change, options, presentItems([...labels, preview && show]));
+      : await askWithFewButtons(change, options, presentItems([...labels, preview && hasRoom && show]));
   if (preview && answer === show) {
     answer = await showInformationMessage(await preview(), ...labels);
   }
