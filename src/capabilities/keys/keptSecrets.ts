@@ -5,7 +5,7 @@ import { equalBytes } from '#core/base/bytes';
 import { yieldIfDue } from '#core/base/eventLoop';
 import { isSecretByName } from '#core/kubernetes/secretKeys';
 import { isEncryptedAtRest } from '#core/values/atRestLabel';
-import { hasOtherSecret, separateSecrets } from '#core/values/separateSecrets';
+import { losesSecret, separateSecrets } from '#core/values/separateSecrets';
 import { decodeContent } from '#core/values/unpackValue';
 import type { PlannedChange } from '#core/writes/changePlan';
 import { quoted } from '#report/keyInput';
@@ -42,9 +42,10 @@ export async function findOverwrittenSecrets(
     } else if (canBeSecret) {
       const stored = await separate(before.value);
       const copy = await separate(value);
-      if (hasOtherSecret(stored, copy)) {
-        // An empty rest means that the secrets could not be told from it.
-        found.set(change, stored.rest.length > 0 && equalBytes(stored.rest, copy.rest) ? 'secrets' : 'more');
+      if (losesSecret(stored, copy)) {
+        // What is hidden as a whole can differ in more than its secrets.
+        const isExact = stored.rest.length > 0 && ![...stored.secrets].some(secret => secret.includes('\n'));
+        found.set(change, isExact && equalBytes(stored.rest, copy.rest) ? 'secrets' : 'more');
       }
     }
   }

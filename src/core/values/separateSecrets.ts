@@ -2,7 +2,7 @@
 
 import { latin1FromBytes } from '../base/bytes';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
-import { hasHiddenMark } from '../secrets/secretText';
+import { credentialsIn, hasHiddenMark } from '../secrets/secretText';
 import { type ConcealOptions, hasDuplicateNames } from '../secrets/secretValue';
 import { concealValue, defaultMaxSize } from './concealValue';
 import { decodeContent } from './unpackValue';
@@ -43,9 +43,26 @@ export function separateSecrets(
     : { secrets, rest };
 }
 
-/** Returns the secrets that are hidden when a value is shown, as Latin-1. */
+/** Returns the passwords and tokens that can be cut out of a value, as Latin-1. */
 export function listSecrets(key: Uint8Array, plaintext: Uint8Array, etcdPrefixes: EtcdPrefixes): ReadonlySet<string> {
-  return collectSecrets(key, plaintext, etcdPrefixes, { maxSize: Math.max(plaintext.length, defaultMaxSize) }).secrets;
+  const options = { maxSize: Math.max(plaintext.length, defaultMaxSize), judgesCopies: true };
+  const hidden = [...collectSecrets(key, plaintext, etcdPrefixes, options).secrets];
+  // A text of several lines is hidden as a whole if it only mentions a secret.
+  return new Set(hidden.flatMap(credentialsOf).filter(secret => !secret.trim().includes('\n')));
+}
+
+/** A URL with a password is hidden as a whole, but only the password is secret. */
+function credentialsOf(hidden: string): readonly string[] {
+  const found = credentialsIn(hidden).filter(each => each !== '');
+  return found.length > 0 ? found : [hidden];
+}
+
+/** Returns true if a value has a secret that would be lost by overwriting it with another. */
+export function losesSecret(stored: SeparatedValue, next: SeparatedValue): boolean {
+  // A longer text can have more secrets than those that are recognized.
+  const partsOf = (hidden: string) => (/\s/.test(hidden) ? [hidden] : credentialsOf(hidden));
+  const kept = new Set([...next.secrets].flatMap(partsOf));
+  return [...stored.secrets].flatMap(partsOf).some(secret => !kept.has(secret));
 }
 
 function collectSecrets(

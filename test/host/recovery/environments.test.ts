@@ -207,7 +207,7 @@ describe('environments that are prefixes', function () {
   it('can be in one cluster, also one below the other', async function () {
     await cluster.put('/shop/db', '{"url":"above"}');
     await compare(/^staging$/, '/shop/');
-    await answering(this, ['Copy'], () => reportAfter("Copy to '/shop/staging/'…"));
+    await answering(this, ['Overwrite Secrets…', 'Copy'], () => reportAfter("Copy to '/shop/staging/'…"));
     assert.deepEqual(await contents(cluster.store, '/'), [
       '/shop/db {"url":"above"}',
       '/shop/staging/db {"url":"above"}',

@@ -295,7 +295,12 @@ describe('the plan of a change', () => {
     await putMany(stored);
     await run('replace shop store --prefix /s/ --yes');
     await run('replace Zz88-Zz88 Aa11-Aa11 --prefix /s/ --yes');
-    const wanted = { ...stored, '/s/other': '{"user":"store","password":"Aa11-Aa11"}' };
+    await run('replace @db/ @db2/ --prefix /s/ --yes');
+    const wanted = {
+      ...stored,
+      '/s/url': 'postgres://app:the-shop-key@db2/shop',
+      '/s/other': '{"user":"store","password":"Aa11-Aa11"}',
+    };
     assert.deepEqual(await Promise.all(Object.keys(stored).map(get)), Object.values(wanted));
   });
 
