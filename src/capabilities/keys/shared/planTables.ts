@@ -120,8 +120,8 @@ export function describeAtomicity({ isAtomic, stopsAtConflict, count }: KeyPlan)
     return l10n.t('Atomic: all keys are written in one revision, or none.');
   }
   return stopsAtConflict
-    ? l10n.t('Not atomic: it takes several transactions, and stops at a key that another client has changed.')
-    : l10n.t('Not atomic: a key that another client changes first is left alone, and the others are written.');
+    ? l10n.t('Not atomic: it stops at a key that another client changes first.')
+    : l10n.t('Not atomic: it skips the keys that another client changes first.');
 }
 
 /** Returns the plan that is drawn as a table. The question about a single key has all that its row would say. */
