@@ -5,7 +5,7 @@ import { equalBytes } from '#core/base/bytes';
 import { yieldIfDue } from '#core/base/eventLoop';
 import { isSecretByName } from '#core/kubernetes/secretKeys';
 import { isEncryptedAtRest } from '#core/values/atRestLabel';
-import { losesSecret, separateSecrets } from '#core/values/separateSecrets';
+import { hidesOnlySecrets, losesSecret, separateSecrets } from '#core/values/separateSecrets';
 import { decodeContent } from '#core/values/unpackValue';
 import type { PlannedChange } from '#core/writes/changePlan';
 import { quoted } from '#report/keyInput';
@@ -43,9 +43,7 @@ export async function findOverwrittenSecrets(
       const stored = await separate(before.value);
       const copy = await separate(value);
       if (losesSecret(stored, copy)) {
-        // What is hidden as a whole can differ in more than its secrets.
-        const isExact = stored.rest.length > 0 && ![...stored.secrets].some(secret => secret.includes('\n'));
-        found.set(change, isExact && equalBytes(stored.rest, copy.rest) ? 'secrets' : 'more');
+        found.set(change, hidesOnlySecrets(stored) && equalBytes(stored.rest, copy.rest) ? 'secrets' : 'more');
       }
     }
   }

@@ -61,8 +61,15 @@ function credentialsOf(hidden: string): readonly string[] {
 export function losesSecret(stored: SeparatedValue, next: SeparatedValue): boolean {
   // A longer text can have more secrets than those that are recognized.
   const partsOf = (hidden: string) => (/\s/.test(hidden) ? [hidden] : credentialsOf(hidden));
-  const kept = new Set([...next.secrets].flatMap(partsOf));
-  return [...stored.secrets].flatMap(partsOf).some(secret => !kept.has(secret));
+  const before = new Set([...stored.secrets].flatMap(partsOf));
+  const kept = [...new Set([...next.secrets].flatMap(partsOf))].filter(secret => before.has(secret));
+  // In a different order, the same secrets can belong to different fields.
+  return [...before].some((secret, index) => kept[index] !== secret);
+}
+
+/** Returns true if nothing but secrets is hidden. A URL with a password, for example, is hidden as a whole. */
+export function hidesOnlySecrets({ secrets, rest }: SeparatedValue): boolean {
+  return rest.length > 0 && [...secrets].every(each => !each.includes('\n') && credentialsIn(each).length === 0);
 }
 
 function collectSecrets(

@@ -271,6 +271,20 @@ describe('the plan of a change', () => {
     assert.deepEqual([await get('/routes/001'), await get('/gone')], ['{"timeout":5,"uri":"/b"}', '']);
   });
 
+  it('copies no swapped passwords, and does not pass over the rest of a URL', async () => {
+    const stored = {
+      '/p/pair': '{"a":{"password":"one-1111"},"b":{"password":"two-2222"}}',
+      '/p/url': 'postgres://u:prod-pw11@h/db?pool=5',
+    };
+    await putMany(stored);
+    await put('/s/pair', '{"a":{"password":"two-2222"},"b":{"password":"one-1111"}}');
+    await put('/s/url', 'postgres://u:stage-pw1@h/db?pool=20');
+    await put('/s/new', 'on');
+    const { code, stdout } = await run('copy /s/ /p/ --prefix --yes');
+    assert.match(`${code} ${stdout}`, /^1 .*would overwrite a secret: '\/p\/url'/s);
+    assert.deepEqual(await Promise.all(Object.keys(stored).map(get)), Object.values(stored));
+  });
+
   it('reverts nothing with the snapshot of a different cluster', async () => {
     await put('/a', '1');
     await put('/gone', 'here');
