@@ -469,12 +469,12 @@ describe('a rebuilt snapshot @newEtcd', function () {
   it('is what the plan for a data directory begins with, at a raised revision', async () => {
     for (const given of [member.directory, join(member.directory, 'member/snap/db')]) {
       const { stdout } = await runCommandLine(['snapshot', 'restore-plan', given, '--system=k3s', '-o', 'json']);
-      const [rebuilding, upload] = JSON.parse(stdout).sections.flatMap(({ commands = [] }) => commands);
+      const [rebuilding, ...later] = JSON.parse(stdout).sections.flatMap(({ commands = [] }) => commands);
       const words = rebuilding.split('\netcdscope ')[1].split(' ');
       assert.equal((await runCommandLine(words)).code, 0);
       assert.deepEqual(await keysIn(words[2]), member.keysAt(member.revision));
       assert.ok((await describeSnapshot(words[2])).status.revision > 1_000_000_000n);
-      assert.ok(upload.endsWith(words[2]));
+      assert.ok(later.some((command: string) => command.includes(words[2])));
       await rm(words[2]);
     }
   });

@@ -397,6 +397,8 @@ describe('live rows and watches with something in between @slow', function () {
     link.refuse(() => true);
     link.cut();
     const { revision: missed } = await writer.put(bytes('app/missed'), bytes(''));
+    // With two more writes, the gap always has several revisions.
+    await writer.put(bytes('other'), bytes(''));
     await writer.put(bytes('other'), bytes(''));
     await etcd.etcdctl(['compact', String(await currentRevision(writer))]);
     link.refuse(() => false);

@@ -82,6 +82,7 @@ describe('notations and layouts that only look familiar', function () {
       why: 'cm/db',
       blame: 'cm/db',
       put: 'cm/db {}',
+      load: 'cm/db',
       delete: 'cm/db',
       restore: 'cm/db',
       diff: '--since 2',

@@ -62,12 +62,12 @@ async function run(cluster: Cluster, ...words: string[]) {
 /** Removes what differs between two clusters with the same objects: addresses, IDs, sizes, ages and the time of the answer. */
 function comparable(text: string): string {
   return text
+    .replaceAll(/\(hidden [\da-f]+\)|id="?[\w-]+"?|data-[\da-f]+/g, 'RANDOM')
     .replaceAll(/127\.0\.0\.1[:-]\d+|Cluster ID +\w+/g, 'ADDRESS')
     .replaceAll(/[\d.,]+ ?(?:B|KiB|bytes)\b/g, 'SIZE')
     .replaceAll(/\b(?:\d+[smhdy])+\b|\b[\d.]+ (?:ms|s|min|h)\b/g, 'AGE')
     .replaceAll(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d)?(?:\.\d+)?/g, 'TIME')
     .replaceAll(/\d\d:\d\d:\d\d/g, 'TIME')
-    .replaceAll(/\(hidden [\da-f]+\)|id="?[\w-]+"?|data-[\da-f]+/g, 'RANDOM')
     .replaceAll(/ +/g, ' ');
 }
 

@@ -41,7 +41,7 @@ describe('a change in a terminal', function () {
     assert.deepEqual([code, await read('/many/')], [0, '']);
     assert.match(
       stdout,
-      /To confirm, type \/many\/\n> \/many\/\nDeleted 11 keys with the prefix '\/many\/' \(revision \d+\)\n$/,
+      /To confirm, type \/many\/\n> \/many\/\nDeleted 11 keys with the prefix '\/many\/' \(revision (\d+)\)\nTo take this back: etcdscope revert \1\n$/,
     );
   });
 
