@@ -21,6 +21,8 @@ export function newMatchingBudget(): MatchingBudget {
 interface LineChange {
   /** Counted from 1, in the text after the change. For a removed line, in the text before the change. */
   readonly line: number;
+  /** The index of the old line, or of the one before which the new line is added. */
+  readonly at: number;
   readonly before?: string;
   readonly after?: string;
 }
@@ -40,6 +42,18 @@ export function changedLines(
     what: classifyChange(change.before, change.after),
     ...(!isHidden && shownPair(...withoutIndentation(change))),
   }));
+}
+
+/** Returns `before` with only some of its changes, by their indexes in the result of {@link changedLines}. */
+export function takeLines(before: string, after: string, taken: ReadonlySet<number>): string {
+  const [text] = withoutLastBreaks(before, after);
+  const lines = text.split('\n');
+  const changes = compareLines(before, after, newMatchingBudget()).filter((_, index) => taken.has(index));
+  for (const change of changes.toReversed()) {
+    const added = [change.after].filter(line => line !== undefined);
+    lines.splice(change.at, change.before === undefined ? 0 : 1, ...added);
+  }
+  return lines.join('\n') + before.slice(text.length);
 }
 
 export function classifyChange(before: unknown, after: unknown): FieldChange['what'] {
@@ -94,11 +108,12 @@ function changesBetween(
   let to = 0;
   for (const [oldEnd, freshEnd] of [...unchanged, [old.length, fresh.length] as const]) {
     while (from < oldEnd || to < freshEnd) {
+      const at = start - 1 + from;
       const before = from < oldEnd ? old[from++] : undefined;
       const after = to < freshEnd ? fresh[to++] : undefined;
       if (before !== after) {
         const line = start + (after === undefined ? from : to) - 1;
-        changes.push({ line, ...(before !== undefined && { before }), ...(after !== undefined && { after }) });
+        changes.push({ line, at, ...(before !== undefined && { before }), ...(after !== undefined && { after }) });
       }
     }
     from++;

@@ -1,11 +1,14 @@
 /** Separates a value into its secrets and the rest, to compare values without keeping their secrets. */
 
 import { latin1FromBytes } from '../base/bytes';
+import { equalJson, fieldAt, type JsonValue, textAt } from '../formats/json';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import { credentialsIn, hasHiddenMark } from '../secrets/secretText';
 import { type ConcealOptions, hasDuplicateNames } from '../secrets/secretValue';
 import { concealValue, defaultMaxSize } from './concealValue';
+import { leafPaths } from './fieldHistory';
 import { decodeContent } from './unpackValue';
+import { readValueFields } from './valueFields';
 
 export interface SeparatedValue {
   /** As Latin-1. If they cannot be told from the rest, the whole value is the only secret. */
@@ -13,6 +16,8 @@ export interface SeparatedValue {
   /** The value with the same text in the place of each secret. It is only good for a comparison. */
   readonly rest: Uint8Array;
 }
+
+const secretMark = '(secret)';
 
 /** Returns the secrets of a decrypted value. Bytes that are not text count as a secret. Never throws. */
 export function separateSecrets(
@@ -67,6 +72,24 @@ export function losesSecret(stored: SeparatedValue, next: SeparatedValue): boole
   return [...before].some((secret, index) => kept[index] !== secret);
 }
 
+/**
+ * Returns true if a field with a secret gets a different one, even if its old secret remains in another field.
+ * @param values Decrypted. `rest` is that of the stored value.
+ */
+export function changesSecretField(
+  key: Uint8Array,
+  values: Readonly<Record<'stored' | 'next' | 'rest', Uint8Array>>,
+  etcdPrefixes: EtcdPrefixes,
+): boolean {
+  const [stored, next, rest] = [values.stored, values.next, values.rest].map(each =>
+    readValueFields(key, each, etcdPrefixes),
+  );
+  const readSecrets = (value: JsonValue | undefined) => (typeof value === 'string' ? credentialsOf(value) : value);
+  return [...leafPaths(rest ?? null)]
+    .filter(path => textAt(rest, ...path)?.includes(secretMark))
+    .some(path => !equalJson(readSecrets(fieldAt(stored, path)), readSecrets(fieldAt(next, path))));
+}
+
 /** Returns true if nothing but secrets is hidden. A URL with a password, for example, is hidden as a whole. */
 export function hidesOnlySecrets({ secrets, rest }: SeparatedValue): boolean {
   return rest.length > 0 && [...secrets].every(each => !each.includes('\n') && credentialsIn(each).length === 0);
@@ -81,7 +104,7 @@ function collectSecrets(
   const secrets = new Set<string>();
   const replacement = (secret: Uint8Array) => {
     secrets.add(latin1FromBytes(secret));
-    return '(secret)';
+    return secretMark;
   };
   return { secrets, rest: concealValue(key, plaintext, etcdPrefixes, { ...options, replacement }) };
 }

@@ -318,7 +318,7 @@ function groupedBatches<T>(
 /**
  * Why a key was left as it was. `exists`: there is a key with the new name. `changed`: other clients have written it.
  * `encrypted`: it can only be decrypted under its own name. `kubernetes`: an API server could not use the object under
- * the new name. `unnamed`: nothing would be left of its name. `unreviewed`: see `CopyRewrite`. `skipped`: see
+ * the new name. `unnamed`: nothing would be left of its name. `unreviewed`: the original of a copy has changed. `skipped`: see
  * `Rewrite`. The others as in `AppliedChange`.
  */
 export type LeftReason =

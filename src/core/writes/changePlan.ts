@@ -29,6 +29,8 @@ export interface PlannedChange {
   readonly lease: bigint;
   /** A key that is deleted together with this write, unless somebody else has written it: the change moves it. */
   readonly movedFrom?: KeyValue;
+  /** The key of which a new key is a copy, possibly with a changed value. It only describes the change. */
+  readonly copiedFrom?: KeyValue;
 }
 
 /** Returns a planned change as it applies to a newer state of its key; undefined if that state is a conflict. */

@@ -40,18 +40,17 @@ export interface MoveReport extends Omit<PagesReport, 'changed'> {
   readonly known: readonly KnownState[];
 }
 
-/**
- * Returns the value of a copy; undefined if it has the same one, and `unreviewed` if the key must not be copied,
- * because the user has not seen how its value would change.
- */
-export type CopyRewrite = (keyValue: KeyValue) => Promise<Uint8Array | 'unreviewed' | undefined>;
+/** Returns the value of a copy; undefined if it has the same one. */
+export type CopyRewrite = (keyValue: KeyValue) => Promise<Uint8Array | undefined>;
 
 export interface MoveOptions extends PagesOptions {
   /** Changes the values of copies. */
   readonly rewrite?: CopyRewrite;
+  /** Returns true for the new name of a key that the user has left out. */
+  readonly isOmitted?: (newKey: Uint8Array) => boolean;
   /**
    * What the user has confirmed. Keys that are new since then, or have changed in more than their status, are not
-   * moved.
+   * moved or copied.
    */
   readonly shown?: ShownKeyspace;
 }
@@ -71,22 +70,23 @@ const maxRounds = 3;
 export async function moveKeys(
   store: EtcdStore,
   { from, to, isPrefix, isCopy }: MoveRequest,
-  { rewrite, shown, ...options }: MoveOptions = {},
+  { rewrite, isOmitted, shown, ...options }: MoveOptions = {},
 ): Promise<MoveReport> {
-  const plan = async (keyValue: KeyValue): Promise<PlannedChange | LeftReason> => {
+  const plan = async (keyValue: KeyValue): Promise<PlannedChange | LeftReason | undefined> => {
     const { key, lease } = keyValue;
     const newKey = concatBytes(to, key.subarray(from.length));
+    if (isOmitted?.(newKey)) {
+      return undefined;
+    }
     const obstacle = findRenameObstacle(keyValue, newKey, store.etcdPrefixes);
     if (obstacle) {
       return obstacle;
     }
-    if (!isCopy && shown && !(await isUnchangedSinceShown(shown, keyValue))) {
-      return 'changed';
+    if (shown && !(await isUnchangedSinceShown(shown, keyValue))) {
+      return isCopy ? 'unreviewed' : 'changed';
     }
     const value = isCopy ? await rewrite?.(keyValue) : undefined;
-    return value === 'unreviewed'
-      ? value
-      : { key: newKey, value: value ?? keyValue.value, lease, ...(!isCopy && { movedFrom: keyValue }) };
+    return { key: newKey, value: value ?? keyValue.value, lease, ...(!isCopy && { movedFrom: keyValue }) };
   };
   const movedKeys = new LRUCache<string, MovedKey>({ max: maxMovedKeys });
   const known: KnownState[] = [];

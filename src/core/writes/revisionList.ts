@@ -10,8 +10,15 @@ export function revisionsOf(changes: readonly AppliedChange[]): readonly bigint[
   return changes.flatMap(({ revision, firstRevision }) => [firstRevision ?? [], revision ?? []].flat());
 }
 
+export function listRevisions(revisions: Iterable<bigint>): RevisionList {
+  return joinRanges(Array.from(revisions, revision => [revision, revision]));
+}
+
 export function formatRevisions(revisions: Iterable<bigint>): string {
-  const ranges = joinRanges(Array.from(revisions, revision => [revision, revision]));
+  return formatRevisionList(listRevisions(revisions));
+}
+
+export function formatRevisionList(ranges: RevisionList): string {
   return ranges.map(([first, last]) => (first === last ? `${first}` : `${first}-${last}`)).join(',');
 }
 
