@@ -6,17 +6,20 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import type { KeyRange } from '#core/base/keyRange';
+import type { CallOptions } from '#core/base/keyValue';
 import type { EtcdStore } from '#core/etcd/etcdStore';
+import type { PlannedChange } from '#core/writes/changePlan';
 import { numberText } from '#report/messageText';
 import type { ReportSection, ReportView } from '#report/reportView';
 import type { Level } from '#report/verdict';
 import type { KeyPlan } from './keys/plans/keyPlan';
+import type { ChosenPart, PlanPreset } from './keys/shared/planChoices';
 import type { UndoableWrite } from './keys/shared/undoableWrite';
 import type { ClusterSource } from './source';
 import { type ChangeExtent, type ChangeTarget, textToType, typingPrompt } from './typedConfirmation';
 
 interface ConsequenceSection extends ReportSection {
-  /** True for the first keys of the plan. It is for a dialog, which has no room for the table. */
+  /** True for the first keys of the plan. It is for a dialog, which has no room for the rows. */
   readonly isExcerpt?: true;
 }
 
@@ -93,9 +96,9 @@ export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> ex
   readonly task?: string;
   /** The keys that the user needs permission to write. Set if they are known only after planning. */
   readonly keys?: readonly KeyRange[];
-  /** Parts of the change that can be chosen instead. */
-  readonly alternatives?: readonly ClusterChange<Outcome>[];
-  readonly override?: ChangeOverride<Outcome> | undefined;
+  /** Absent if a person cannot leave out some of its keys. */
+  readonly choices?: PlanChoices<Outcome> | undefined;
+  readonly override?: ChangeOverride<Outcome> | ChangeAdvice | undefined;
   /**
    * Checks the conditions again, and writes. Absent if there is nothing to do. After `context.signal` aborts, it
    * finishes the current step, and the outcome reports how much was done.
@@ -103,13 +106,38 @@ export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> ex
   readonly apply?: (context: ApplyContext) => Promise<Outcome>;
 }
 
-/** A larger change that the user can ask for, which includes what was omitted for safety. It has its own question. */
-export interface ChangeOverride<Outcome extends ChangeOutcome = ChangeOutcome> {
-  /** The button in VS Code. */
-  readonly label: string;
+export interface PlanChoices<Outcome extends ChangeOutcome = ChangeOutcome> {
+  /** The beginning of the button, which the number of keys follows: "Copy". */
+  readonly verb: string;
+  /** Rows that the plan leaves out unless a person chooses them, because they overwrite a secret. */
+  readonly optional?: readonly PlannedChange[];
+  /** Selections that are often wanted. */
+  readonly presets?: readonly PlanPreset[];
+  /**
+   * Returns the change of a part, with a new review. Its keys are guarded by the states that the whole plan has read.
+   * @throws EtcdscopeError whatever reading throws.
+   */
+  narrow(part: ChosenPart, options: CallOptions): Promise<ClusterChange<Outcome>>;
+}
+
+/** How to ask for a larger change, which includes what was omitted for safety. */
+export interface ChangeAdvice {
   /** The sentence that names the option of the command line. */
   readonly advice: string;
+  readonly label?: undefined;
+}
+
+/** Such a change with a button in VS Code. It has its own question. */
+export interface ChangeOverride<Outcome extends ChangeOutcome = ChangeOutcome> extends Pick<ChangeAdvice, 'advice'> {
+  readonly label: string;
   plan(): Promise<ClusterChange<Outcome>>;
+}
+
+/** Returns the larger change that a window can offer. */
+export function findOverride<Outcome extends ChangeOutcome>({
+  override,
+}: ClusterChange<Outcome>): ChangeOverride<Outcome> | undefined {
+  return override?.label === undefined ? undefined : override;
 }
 
 export interface ChangeOutcome {

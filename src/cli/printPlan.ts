@@ -20,7 +20,7 @@ export async function printPlan(
   const plan = tabulatedPlan(change);
   const isMarkdown = output === 'markdown';
   const listsAll = all === true;
-  const shown = plan ? { ...report, sections: withoutExcerpt(report.sections, plan) } : report;
+  const shown = plan ? { ...report, sections: withoutExcerpt(report.sections) } : report;
   // The report of a repair has details that only --all shows.
   const textOptions = {
     ...terminal.text,

@@ -338,6 +338,7 @@ export const spellings: Readonly<Record<string, Spelling>> = {
       '-f, --filename=': refuse('apply manifests. put --file writes one object, and apply FILE a saved plan'),
     },
   },
+  patch: { command: 'edit', refused: 'have patch. The command edit changes fields in an editor' },
   'api-resources': { refused: 'have api-resources. The command list /registry/ shows the types that are stored' },
 };
 

@@ -35,8 +35,8 @@ import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { utcSpanText, utcTimeText } from '../timeSpanTexts';
 import { type UnusedFiles, unusedFileNotes, unusedFileText } from './joinFiles';
 import type { HistoryScope } from './shared/historyScope';
-import type { HistoryLine } from './timeline/foldWrites';
-import { beginningTexts, foldedText, lineSummary, recordedText, transactionText } from './timeline/lineTexts';
+import type { HistoryLine } from './timeline/historyLine';
+import { beginningTexts, foldedText, groupText, lineSummary, recordedText } from './timeline/lineTexts';
 import type { RecordedLine } from './timeline/recordedLines';
 import { type RevisionDetails, restoreNotes, rowWriter } from './timeline/revisionRow';
 import { spanOf } from './timeline/revisionRowTimes';
@@ -220,10 +220,10 @@ function summarize(timeline: WriteTimeline, page: Listed<HistoryLine>, notes: re
 }
 
 function describeLine(line: HistoryLine): Write {
-  const { row, folded, isTransaction = false } = line;
+  const { row, folded, isGroup = false } = line;
   const { type, modRevision: revision, version, lease, isLikely: isEstimate = false } = row.written;
   const { key, user, end, details } = row;
-  const numbers = { revision, isEstimate, version, lease, folded: folded.length - Number(isTransaction) };
+  const numbers = { revision, isEstimate, version, lease, folded: folded.length - Number(isGroup) };
   return { type, key, ...numbers, time: spanOf(row), user, end, summary: lineSummary(line), ...details };
 }
 
@@ -292,9 +292,7 @@ function linesSection({ key, lines, writes, hasOlder }: History): ReportSection 
   const next = nextPageText(writes);
   const text = [...(hasOlder ? [next] : pageText(writes)), ...unrecordedTexts(writes.items)].join(' ');
   const describe = (line: HistoryLine) =>
-    key || line.isTransaction || line.folded.length === 0
-      ? lineSummary(line)
-      : `${lineSummary(line)} (${foldedText(line)})`;
+    key || line.isGroup || line.folded.length === 0 ? lineSummary(line) : `${lineSummary(line)} (${foldedText(line)})`;
   return {
     title: l10n.t('Newest First'),
     text: text === '' ? [] : [text],
@@ -320,7 +318,7 @@ function linesSection({ key, lines, writes, hasOlder }: History): ReportSection 
         },
         {
           title: l10n.t('Key'),
-          cell: line => (line.isTransaction ? transactionText(line) : shownKey(line.row.key)),
+          cell: line => (line.isGroup ? groupText(line) : shownKey(line.row.key)),
           isShown: !key,
         },
         { title: l10n.t('Change'), cell: describe },

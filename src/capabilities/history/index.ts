@@ -2,8 +2,8 @@
 
 export { blameCapability } from './blame/blameCapability';
 export { historyCapability } from './historyCapability';
-export type { HistoryLine } from './timeline/foldWrites';
-export { beginningTexts, lineSummary, recordedText, transactionText } from './timeline/lineTexts';
+export type { HistoryLine } from './timeline/historyLine';
+export { beginningTexts, groupText, lineSummary, recordedText } from './timeline/lineTexts';
 export type { RecordedLine } from './timeline/recordedLines';
 export {
   changedFields,

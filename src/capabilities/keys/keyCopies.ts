@@ -1,13 +1,14 @@
 /** Copies keys from any source to a cluster, where they can overwrite others. */
 
 import * as l10n from '@vscode/l10n';
-import { equalBytes } from '#core/base/bytes';
+import { equalBytes, latin1FromBytes } from '#core/base/bytes';
 import { type BatchLimits, batchesOf, presentItems } from '#core/base/collections';
 import type { KeyValue } from '#core/base/keyValue';
 import { type KeyspaceReader, multiRangeLimits } from '#core/keyspace/keyspaceReader';
 import type { PrefixMapping } from '#core/keyspace/prefixMapping';
 import { walkValues } from '#core/keyspace/walkValues';
 import { registryOfKey } from '#core/kubernetes/registryPath';
+import type { PlannedChange } from '#core/writes/changePlan';
 import { renamedCopies } from '#core/writes/renamedCopies';
 import { namesOf, quoted } from '#report/keyInput';
 import { bytesText, keysText, shortened } from '#report/messageText';
@@ -27,12 +28,10 @@ export interface CopiedKeys {
   readonly reader: KeyspaceReader;
   readonly selection: { readonly keys: readonly Uint8Array[] } | { readonly prefixes: readonly Uint8Array[] };
   readonly mapping: PrefixMapping;
-  /** What the user must know before. */
-  readonly notes?: readonly string[] | undefined;
 }
 
 export interface CopyOptions
-  extends Omit<WritingOptions, 'newLeases' | 'keepsSecrets' | 'origin'>,
+  extends Omit<WritingOptions, 'newLeases' | 'secrets' | 'origin'>,
     Pick<NewLeaseOptions, 'askSeconds'> {
   readonly overwriteSecrets?: boolean | undefined;
   /** True to grant a lease for each lease of the source that the cluster does not have. */
@@ -45,8 +44,7 @@ export async function keyCopies(
   copied: CopiedKeys,
   options: CopyOptions,
 ): Promise<ClusterChange> {
-  const { source, reader, mapping, notes = [] } = copied;
-  const { overwriteSecrets, newLeases, askSeconds, ...writing } = options;
+  const { source, mapping } = copied;
   const all = await readCopied(copied, options).catch(error => {
     throw errorAbout(error, { connectionId: source.configuration.id, prefix: mapping.from });
   });
@@ -59,6 +57,22 @@ export async function keyCopies(
   if (all.length === 0) {
     return refusedChange(l10n.t('There is nothing to copy: no such keys exist.'));
   }
+  return copiedStates(cluster, { ...copied, states: all }, options);
+}
+
+/** Keys that were read for a copy. */
+export interface CopiedStates extends Omit<CopiedKeys, 'selection'> {
+  readonly states: readonly KeyValue[];
+  /** The rows that a person has chosen, with the states that were shown. They can include deletions. */
+  readonly chosen?: readonly PlannedChange[];
+}
+
+/** @throws EtcdscopeError whatever reading throws. */
+export async function copiedStates(
+  cluster: ChangedCluster,
+  { source, reader, mapping, states: all, chosen }: CopiedStates,
+  { overwriteSecrets, newLeases, askSeconds, ...writing }: CopyOptions,
+): Promise<ClusterChange> {
   const found = all.filter(({ isValueMissing }) => !isValueMissing);
   const withoutValue = all.length - found.length;
   const { copies, encrypted, kubernetes, unnamed } = renamedCopies(found, mapping, reader.etcdPrefixes);
@@ -83,17 +97,23 @@ export async function keyCopies(
     question: keys => l10n.t('Copy {0} to {1}?', keys, to),
     confirmLabel: l10n.t('Copy'),
     task: l10n.t('Copying keys'),
-    done: (keys, total) => l10n.t('Copied {0} of {1} to {2}.', keys, total, to),
+    done: (keys, total) =>
+      chosen?.some(({ value }) => !value)
+        ? l10n.t('Changed {0} of {1}.', keys, total)
+        : l10n.t('Copied {0} of {1} to {2}.', keys, total, to),
     nothing: keys => l10n.t('There is nothing to copy: all {0} are already the same.', keys),
-    notes,
     warnings: [...omitted, ...(await corruptionLines(source)).map(line => line.replace(/^⚠ /, ''))],
     isFromOtherCluster: hasObjects && (await isFromOtherCluster(cluster, source)),
   };
   const leases = [...new Set(copies.map(({ lease }) => lease))].filter(lease => lease !== 0n);
   const times = await findLeaseTimes(source, leases);
-  return keyWrites(cluster, copies, texts, {
+  const names = new Set(copies.map(({ key }) => latin1FromBytes(key)));
+  const desired = chosen
+    ?.filter(({ key, value }) => !value || names.has(latin1FromBytes(key)))
+    .map(({ key, value, lease, before }) => ({ key, value, lease, basedOn: { state: before } }));
+  return keyWrites(cluster, desired ?? copies, texts, {
     ...writing,
-    keepsSecrets: !overwriteSecrets,
+    secrets: overwriteSecrets ? 'named' : 'skipped',
     newLeases: {
       isWanted: newLeases === true,
       findSeconds: id => {

@@ -1,48 +1,46 @@
 import * as l10n from '@vscode/l10n';
-import { equalBytes } from '#core/base/bytes';
+import { latin1FromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { formatLeaseId } from '#core/base/keyValue';
 import type { MessageTypeOf } from '#core/formats/messageType';
 import { keyText } from '#core/keyspace/keyText';
 import { isLockHeldByOther } from '#core/keyspace/locks';
-import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { withIdentities } from '#core/restoration/objectIdentities';
 import { type ReturningChanges, returningChanges } from '#core/restoration/returningChanges';
 import { isEncryptedAtRest } from '#core/values/atRestLabel';
-import { type DesiredKey, type PlannedChange, planChanges } from '#core/writes/changePlan';
+import { type ChangePlan, type DesiredKey, type PlannedChange, planChanges } from '#core/writes/changePlan';
 import { CompressedWrites } from '#core/writes/compressedWrites';
 import { rebaseIgnoringStatus } from '#core/writes/concurrentChanges';
 import { Generations } from '#core/writes/generations';
 import { hasApiServer } from '#core/writes/runningApiServers';
-import { changeWords, unreadText } from '#report/changeWords';
-import { quoted } from '#report/keyInput';
 import { firstNames, keysText } from '#report/messageText';
 import type { RunContext } from '../capability';
-import type { ChangeOverride } from '../clusterChange';
-import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
-import { describeWrite } from '../describeWrite';
+import { type ClusterChange, noChange, type PlanChoices, questionOf, refusedChange } from '../clusterChange';
 import { valueCodec } from '../encryption/shared/connectionCodec';
 import type { ValueOrigin } from '../values/openedWrite';
 import type { PlanTexts } from './applyPlan';
 import { hostNotes } from './hostNotes';
-import { describeKeptSecrets, findOverwrittenSecrets, overwriteSecrets } from './keptSecrets';
-import { type LeaseTimes, leaseWords, missingLeasesText } from './leaseNotes';
+import { missingLeasesText } from './leaseNotes';
 import { applyWithNewLeases, findReplacedLeases, type NewLeaseOptions, offerNewLeases, planLeases } from './newLeases';
 import { actionOf, planOf } from './plans/keyPlan';
 import { createdLocksLine, heldText, takenOverText, takeOver } from './runningProcesses';
 import { type ChangedCluster, undoLine } from './shared/changedCluster';
-import { bypassLine, connectionLine, kubernetesLine, maxListedKeys } from './shared/changeLines';
+import { bypassLine, connectionLine, kubernetesLine } from './shared/changeLines';
 import { containerRefusal } from './shared/containerRefusal';
+import {
+  describeKeptSecrets,
+  describeOverwrittenSecrets,
+  findOverwrittenSecrets,
+  overwriteSecrets,
+} from './shared/keptSecrets';
 import { emptiedText, ownerlessText, recreatedText } from './shared/omittedObjects';
+import { type ChosenPart, chosenChanges } from './shared/planChoices';
 import { writesOfPlan } from './shared/plannedWrites';
 import { canUndo } from './shared/undoableWrite';
 import { type GateOptions, gateChange, withWarnings } from './writeGate';
 
 /** The maximum total size of the values, in bytes. All of them are in memory until they are written. */
 export const maxWrittenBytes = 256 * 1024 * 1024;
-/** The maximum number of new keys, and of overwritten keys, that a line of the question names. */
-const maxNamed = 5;
-
 export interface WritingTexts extends PlanTexts {
   /** Where the keys are from: the first line below the question. */
   readonly source: string;
@@ -63,8 +61,8 @@ export interface WritingOptions extends RunContext, Pick<GateOptions, 'skipValid
   readonly overwriteLeased?: boolean | undefined;
   /** Without it, a key whose lease does not exist is not written. */
   readonly newLeases?: NewLeaseOptions | undefined;
-  /** True to skip the keys whose secrets would be overwritten. */
-  readonly keepsSecrets?: boolean | undefined;
+  /** What happens to the keys whose secrets would be overwritten. By default, they are keys like any other. */
+  readonly secrets?: 'skipped' | 'named' | undefined;
   /** Default: `copied`. */
   readonly origin?: ValueOrigin | undefined;
 }
@@ -76,9 +74,8 @@ export async function keyWrites(
   texts: WritingTexts,
   options: WritingOptions,
 ): Promise<ClusterChange> {
-  const { signal, typeOf = () => undefined, overwriteLeased = false, newLeases, skipValidation } = options;
-  const { keepsSecrets, origin = 'copied' } = options;
-  const { configuration, store } = cluster;
+  const { signal, newLeases } = options;
+  const { store } = cluster;
   const all = await planChanges(store, desired, { signal });
   const replaced = newLeases && (await findReplacedLeases(store, all.changes, newLeases, { signal }));
   if (replaced?.size) {
@@ -89,29 +86,60 @@ export async function keyWrites(
     );
     return keyWrites(cluster, continued, { ...texts, notes: [note, ...(texts.notes ?? [])] }, options);
   }
+  return comparedWrites(cluster, { desired, all }, texts, options);
+}
+
+/** Keys to write, and how they differ from the cluster. */
+interface ComparedWrites {
+  readonly desired: readonly DesiredKey[];
+  readonly all: ChangePlan;
+}
+
+function narrowWrites({ desired, all }: ComparedWrites, part: ChosenPart): ComparedWrites {
+  const chosen = desired.flatMap(each => {
+    const name = latin1FromBytes(each.key);
+    const value = part.values.get(name);
+    return part.omitted.has(name) ? [] : { ...each, ...(value && { value, lease: undefined }) };
+  });
+  return { desired: chosen, all: { ...all, changes: chosenChanges(all.changes, part) } };
+}
+
+async function comparedWrites(
+  cluster: ChangedCluster,
+  compared: ComparedWrites,
+  texts: WritingTexts,
+  options: WritingOptions,
+): Promise<ClusterChange> {
+  const { signal, typeOf = () => undefined, overwriteLeased = false, newLeases, skipValidation } = options;
+  const { secrets, origin = 'copied' } = options;
+  const { configuration, store } = cluster;
+  const { desired, all } = compared;
   const formerLeases = new Map(desired.map(({ key, lease }) => [keyText(key), lease]));
   const isHeld = ({ key, before }: PlannedChange) => isLockHeldByOther(before, formerLeases.get(keyText(key)));
   const held = all.changes.filter(isHeld).map(({ key }) => key);
   const omitsHeld = held.length > 0 && !overwriteLeased;
-  const kept = await findOverwrittenSecrets(cluster, keepsSecrets ? all.changes : []);
+  const withSecrets = await findOverwrittenSecrets(cluster, secrets ? all.changes : []);
+  const kept: typeof withSecrets = secrets === 'skipped' ? withSecrets : new Map();
   const keptText = describeKeptSecrets(kept, 'secrets');
   // The other differences of such a key do not arrive either, so the copy is incomplete.
   const lostText = describeKeptSecrets(kept, 'more');
   const exact = { ...all, changes: all.changes.filter(change => !kept.has(change) && !(omitsHeld && isHeld(change))) };
   // The signal of this plan has ended by the time that the user asks for a different one.
-  const planAgain = (changed: WritingOptions) =>
-    keyWrites(cluster, desired, texts, {
-      typeOf,
-      overwriteLeased,
-      newLeases,
-      skipValidation,
-      keepsSecrets,
-      origin,
-      ...changed,
-    });
+  const later = { typeOf, overwriteLeased, newLeases, skipValidation, secrets, origin };
+  const planAgain = (changed: WritingOptions) => keyWrites(cluster, desired, texts, { ...later, ...changed });
+  const choices: PlanChoices = {
+    verb: texts.confirmLabel,
+    optional: [...kept.keys()],
+    narrow: (part, reading) =>
+      comparedWrites(cluster, narrowWrites(compared, part), texts, {
+        ...later,
+        ...reading,
+        secrets: secrets && 'named',
+      }),
+  };
   const heldOverride = joinOverrides(
     omitsHeld ? takeOver(() => planAgain({ overwriteLeased: true })) : undefined,
-    kept.size > 0 ? overwriteSecrets(() => planAgain({ keepsSecrets: false })) : undefined,
+    kept.size > 0 ? overwriteSecrets() : undefined,
   );
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });
@@ -133,8 +161,8 @@ export async function keyWrites(
       ? `${l10n.t('There is nothing else to copy.')} ${keptText}`
       : texts.nothing(keysText(unchanged));
     return omitted.length === 0
-      ? { ...noChange(nothing), override: heldOverride }
-      : { ...refusedChange(l10n.t('Nothing was written.'), ...omitted), override: heldOverride };
+      ? { ...noChange(nothing), override: heldOverride, choices }
+      : { ...refusedChange(l10n.t('Nothing was written.'), ...omitted), override: heldOverride, choices };
   }
   const {
     leases,
@@ -150,7 +178,11 @@ export async function keyWrites(
     heldOverride,
   );
   if (written.length === 0) {
-    return { ...refusedChange(l10n.t('Nothing was written.'), missingLeasesText(withoutLease), ...omitted), override };
+    return {
+      ...refusedChange(l10n.t('Nothing was written.'), missingLeasesText(withoutLease), ...omitted),
+      override,
+      choices,
+    };
   }
   const overwritten = written.filter(({ before, value }) => before && value).map(({ key }) => key);
   const deleted = written.filter(({ value }) => !value).map(({ key }) => key);
@@ -158,16 +190,9 @@ export async function keyWrites(
   if (refusal) {
     return refusal;
   }
-  const created = written.filter(({ before }) => !before).map(({ key }) => key);
   const encrypted = changes.filter(({ value }) => value && isEncryptedAtRest(value)).length;
-  const excerptLines = presentItems([
-    created.length > 0 && l10n.t('New: {0}.', examplesOf(created)),
-    overwritten.length > 0 && l10n.t('Overwritten: {0}.', examplesOf(overwritten)),
-    deleted.length > 0 && l10n.t('Deleted: {0}.', examplesOf(deleted)),
-  ]);
   const summary = [
-    ...excerptLines,
-    keptText,
+    secrets === 'named' ? describeOverwrittenSecrets(withSecrets) : keptText,
     unchanged > 0 ? l10n.t('Already the same: {0}.', keysText(unchanged)) : undefined,
     encrypted > 0
       ? l10n.t(
@@ -199,7 +224,7 @@ export async function keyWrites(
     presentItems([texts.done(count, wanted, example), keptText]).join(' ');
   const change: ClusterChange = {
     effects: written.map(each => ({ action: actionOf(each), key: each.key })),
-    plan: { ...planOf(cluster, written), groupOf: returning?.groupOf, leases, newLeases: granted, excerptLines },
+    plan: { ...planOf(cluster, written), groupOf: returning?.groupOf, leases, newLeases: granted },
     omissions: warnings,
     isPartial: withoutLease.length > 0 || omitsHeld || lostText !== undefined,
     ...questionOf(configuration, {
@@ -212,7 +237,6 @@ export async function keyWrites(
         ...summary,
         undoLine(cluster, canUndo(changes) && 'memory'),
       ],
-      list: await overwrittenList(written, leases, store.etcdPrefixes, options),
       extent: {
         existingKeys: overwritten.length + deleted.length,
         isFromOtherCluster: texts.isFromOtherCluster === true,
@@ -226,6 +250,7 @@ export async function keyWrites(
         warnings,
       ),
     override,
+    choices,
   };
   return gateChange(
     cluster,
@@ -233,43 +258,18 @@ export async function keyWrites(
       change,
       writes: writesOfPlan(desired, all.changes, written),
       origin,
-      without: isBlocked =>
-        keyWrites(
-          cluster,
-          desired.filter(({ key }) => !isBlocked(key)),
-          texts,
-          options,
-        ),
+      without: isBlocked => {
+        const omitted = new Set(desired.filter(({ key }) => isBlocked(key)).map(({ key }) => latin1FromBytes(key)));
+        return comparedWrites(cluster, narrowWrites(compared, { omitted, values: new Map() }), texts, options);
+      },
     },
     options,
   );
 }
 
-/** A dialog has a button for the first one, whose plan then offers the second. A terminal names both options. */
-function joinOverrides(first: ChangeOverride | undefined, second: ChangeOverride | undefined) {
+/** A window has a button for the first one, whose plan then offers the second. A terminal names both options. */
+function joinOverrides(first: ClusterChange['override'], second: ClusterChange['override']): ClusterChange['override'] {
   return first && second ? { ...first, advice: `${first.advice} ${second.advice}` } : (first ?? second);
-}
-
-/** Returns the first overwritten keys, each with what changes in it. */
-async function overwrittenList(
-  changes: readonly PlannedChange[],
-  leases: LeaseTimes,
-  etcdPrefixes: EtcdPrefixes,
-  context: RunContext,
-) {
-  const overwriting = changes.filter(({ before, value }) => before && value);
-  const names = overwriting.slice(0, maxListedKeys).map(async change => {
-    const { key, before, value } = change;
-    const ofValue = before?.isValueMissing
-      ? unreadText()
-      : changeWords(await describeWrite(key, before?.value, value, etcdPrefixes, context));
-    const ofLease = leaseWords(change, leases);
-    const isSameValue = before && value && equalBytes(before.value, value);
-    return `${quoted(key)}: ${presentItems([!(isSameValue && ofLease) && ofValue, ofLease]).join(' · ')}`;
-  });
-  return overwriting.length > 0
-    ? { title: l10n.t('Keys to overwrite'), names: await Promise.all(names), count: overwriting.length }
-    : undefined;
 }
 
 function omittedNotes({ recreated, ownerless, emptied }: ReturningChanges<unknown>) {
@@ -278,9 +278,4 @@ function omittedNotes({ recreated, ownerless, emptied }: ReturningChanges<unknow
     ownerless.length > 0 && ownerlessText(ownerless),
     emptied.length > 0 && emptiedText(emptied),
   ]);
-}
-
-function examplesOf(keys: readonly Uint8Array[]): string {
-  const named = keys.slice(0, maxNamed).map(quoted).join(', ');
-  return keys.length > maxNamed ? l10n.t('{0}, such as {1}', keysText(keys.length), named) : named;
 }

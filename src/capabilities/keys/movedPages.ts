@@ -3,17 +3,21 @@
 import * as l10n from '@vscode/l10n';
 import { concatBytes, startsWithBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
-import type { CallOptions } from '#core/base/keyValue';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import { type PlannedChange, withCurrentStates } from '#core/writes/changePlan';
 import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
-import { type CopyRewrite, findRenameObstacle, isMoveRepeatable } from '#core/writes/moveKeys';
+import { findRenameObstacle, isMoveRepeatable, type MoveOptions } from '#core/writes/moveKeys';
 
 export async function* movedPages(
   store: KeyspaceReader,
   { from, to, isPrefix, isCopy }: MoveRequest,
-  { revision, rewrite, signal }: CallOptions & { readonly revision: bigint; readonly rewrite: CopyRewrite | undefined },
+  {
+    revision,
+    rewrite,
+    isOmitted,
+    signal,
+  }: Pick<MoveOptions, 'rewrite' | 'isOmitted' | 'signal'> & { readonly revision: bigint },
 ): AsyncGenerator<readonly PlannedChange[]> {
   const reader = readerAtRevision(store, revision);
   const options = { signal };
@@ -22,13 +26,13 @@ export async function* movedPages(
     : readKeyPages(reader, [{ key: from }], options)) {
     const renamed = page
       .map(source => ({ source, key: concatBytes(to, source.key.subarray(from.length)) }))
-      .filter(({ source, key }) => !findRenameObstacle(source, key, store.etcdPrefixes));
+      .filter(({ source, key }) => !isOmitted?.(key) && !findRenameObstacle(source, key, store.etcdPrefixes));
     const changes: PlannedChange[] = [];
     for await (const [{ source, key }, taken] of withCurrentStates(reader, renamed, { signal, keysOnly: true })) {
       const isFreed = isPrefix && !isCopy && startsWithBytes(key, from);
       const value = (await rewrite?.(source)) ?? source.value;
-      if ((!taken || isFreed) && value !== 'unreviewed') {
-        changes.push({ key, value, lease: source.lease, ...(!isCopy && { movedFrom: source }) });
+      if (!taken || isFreed) {
+        changes.push({ key, value, lease: source.lease, ...(isCopy ? { copiedFrom: source } : { movedFrom: source }) });
       }
     }
     yield changes;

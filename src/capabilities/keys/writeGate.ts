@@ -1,10 +1,17 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
 import type { CallOptions } from '#core/base/keyValue';
 import { unlockValues } from '#core/etcd/valueLock';
 import { keyText } from '#core/keyspace/keyText';
 import { field } from '../capability';
-import { type ApplyContext, type ChangeOutcome, type ClusterChange, refusedChange } from '../clusterChange';
+import {
+  type ApplyContext,
+  type ChangeOutcome,
+  type ClusterChange,
+  findOverride,
+  refusedChange,
+} from '../clusterChange';
 import { optionName } from '../commandText';
 import { isObjection, linesWithKeys, type Remark } from '../values/shared/remark';
 import { type CheckedWrites, type ReviewOptions, reviewWrites, type WriteReview } from '../values/shared/reviewWrites';
@@ -81,7 +88,10 @@ export async function gateChange<Outcome extends ChangeOutcome>(
     ...extendChange(rest, { lines, repeated: lines }),
     omissions,
     isPartial: true,
-    override: rest.override ?? override,
+    override: findOverride(rest) ?? {
+      ...override,
+      advice: presentItems([rest.override?.advice, override.advice]).join(' '),
+    },
   };
 }
 
@@ -133,12 +143,12 @@ interface Extension {
   readonly beforeWrite?: (options: CallOptions) => Promise<void>;
 }
 
-/** Extends a change, its alternatives, and the question that it may ask again. */
+/** Extends a change, and the question that it may ask again. */
 function extendChange<Outcome extends ChangeOutcome>(
   change: ClusterChange<Outcome>,
   extension: Extension,
 ): ClusterChange<Outcome> {
-  const { apply, alternatives, consequences } = change;
+  const { apply, consequences } = change;
   const { lines, repeated, unlocksValues, beforeWrite } = extension;
   if (!apply) {
     return change;
@@ -151,7 +161,6 @@ function extendChange<Outcome extends ChangeOutcome>(
     consequences: consequences.map((section, index) =>
       index === 0 ? { ...section, items: [...items, ...(section.items ?? [])] } : section,
     ),
-    alternatives: alternatives?.map(each => extendChange(each, extension)),
     apply: async context => {
       await beforeWrite?.({ signal: context.signal });
       const outcome = unlocksValues ? await applyUnlocked(apply, context) : await apply(context);

@@ -2,7 +2,7 @@
 
 export { adoptPrefixes } from '../keys/shared/changeSource';
 export type { Comparison } from './compare/comparison';
-export { type ComparisonButton, type KeysButton, keysButtons, kindText } from './compare/comparisonButtons';
+export { describeCounts } from './compare/comparisonReport';
 export {
   type ComparedConnection,
   type ComparedPart,
@@ -11,17 +11,11 @@ export {
   type Side,
   swapSides,
 } from './compare/comparisonRequest';
-export { undescribedRows } from './compare/describeRows';
 export { type DiffInput, diffCapability } from './compare/diffCapability';
 export { differenceLines, type ListedDifference } from './compare/differenceList';
-export {
-  addFilter,
-  type DifferenceFilter,
-  type Differences,
-  filterOfKeys,
-  type Selection,
-  selectDifferences,
-} from './compare/selectDifferences';
+export { describeLeaseChange, kindText } from './compare/kindText';
+export type { Differences } from './compare/selectDifferences';
+export { largestDirectories } from './compare/selectDifferences';
 export { findMomentBefore } from './deleted/deletedKeyList';
 export { type DeletedKeys, describeRow, type KeysOfSource } from './deleted/deletedReport';
 export { countKeys, describeDoubt } from './deleted/deletedVerdict';
@@ -39,7 +33,14 @@ export {
   splitRow,
 } from './deleted/selectDeleted';
 export { logActivityCapability } from './logActivity/logActivityCapability';
-export { bulkRestoration, type ComparedKeys, limitedText, unlistedText } from './restore/bulkRestoration';
+export {
+  bulkRestoration,
+  type ComparedKeys,
+  limitedText,
+  partOfRestoration,
+  type RestorationOutcome,
+  unlistedText,
+} from './restore/bulkRestoration';
 export { checkKept, keptVerdict, type RestoredObjects, restoredObjects, settlingTime } from './restore/checkKept';
 export { definitionContent } from './restore/definitionContent';
 export { restoreCapability } from './restore/restoreCapability';

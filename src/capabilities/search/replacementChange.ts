@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { hexFromBytes } from '#core/base/bytes';
+import { latin1FromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
@@ -11,20 +11,14 @@ import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
 import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '#core/writes/rewriteValues';
 import { keysText, numberText } from '#report/messageText';
 import type { ApplyContext } from '../clusterChange';
-import { type ChangeOutcome, type ClusterChange, type Lines, noChange, questionOf } from '../clusterChange';
+import { type ChangeOutcome, type ClusterChange, type Lines, type PlanChoices, questionOf } from '../clusterChange';
 import { groupSentences, type OutcomeGroup } from '../keys/outcomeSentences';
 import { type ChangedCluster, objectReader, undoLine, withReason } from '../keys/shared/changedCluster';
 import { bypassLine, connectionLine } from '../keys/shared/changeLines';
 import { writesOfRewrite } from '../keys/shared/plannedWrites';
 import { maxUndoBytes, rangeAround } from '../keys/shared/undoableWrite';
 import { type GateOptions, gateChange } from '../keys/writeGate';
-import {
-  type LeftOut,
-  type PlannedReplacements,
-  type ReplacementRequest,
-  wantedIn,
-  withoutInvalid,
-} from './shared/planReplacements';
+import type { PlannedReplacements, ReplacementRequest } from './shared/planReplacements';
 import type { ValueReplacer } from './shared/replaceInValue';
 import { skippedSentences } from './shared/skippedValues';
 
@@ -33,41 +27,30 @@ export interface ConfirmedReplacements extends RewriteRequest {
   readonly bytes: number;
 }
 
-/** Replacements that are planned, and that a person can have reviewed. */
 export interface Replacements {
   readonly planned: PlannedReplacements;
   readonly wanted: ReplacementRequest;
   readonly replacer: ValueReplacer;
   /** Returns the reader of the keys that the user can read. */
   readonly reader: () => Promise<KeyspaceReader>;
-  /** The places that the person has left out. */
-  readonly chosen?: LeftOut;
 }
 
-/** Returns the change that writes the replacements that a person has chosen, or else all. */
-export async function reviewedReplacement(
+/** Returns the change that writes planned replacements. */
+export function reviewedReplacement(
   cluster: ChangedCluster,
-  { planned, wanted, replacer, reader, chosen = new Map() }: Replacements,
+  { planned, wanted, replacer, reader }: Replacements,
   options: GateOptions,
 ): Promise<ClusterChange> {
   const { isConcerned = () => true, canWrite = () => true } = wanted;
-  const { leftOut, kept } = await withoutInvalid(await reader(), { planned, replacer }, chosen);
-  const omitted = [...leftOut.values()].filter(places => places === 'all').length;
-  const keys = planned.keys.filter(({ key }) => leftOut.get(hexFromBytes(key)) !== 'all');
-  const request = { ...planned, keys, count: planned.count - omitted };
-  if (request.count === 0) {
-    return noChange(l10n.t('Select at least one change.'));
-  }
   const rewrite: Rewrite = async keyValue => {
     const { key } = keyValue;
-    const result =
-      isConcerned(key) && canWrite(key) ? await replacer.replace(keyValue, wantedIn(leftOut, key)) : undefined;
+    const result = isConcerned(key) && canWrite(key) ? await replacer.replace(keyValue) : undefined;
     if (typeof result === 'object') {
       return result.value;
     }
     return result === 'skipped' ? result : undefined;
   };
-  return replacementChange(cluster, request, { rewrite, reader, notes: skippedSentences(kept) }, options);
+  return replacementChange(cluster, planned, { rewrite, reader, notes: skippedSentences(planned.kept) }, options);
 }
 
 /** Returns true if the former values are kept in memory. Otherwise, Undo reads them from history. */
@@ -141,9 +124,19 @@ export async function replacementChange(
   const pages = async function* (reading: CallOptions) {
     yield* rewrittenPages(await reader(), request, rewrite, reading);
   };
+  const narrow: PlanChoices['narrow'] = ({ omitted, values }, reading) => {
+    const chosenKeys = keys.filter(({ key }) => !omitted.has(latin1FromBytes(key)));
+    const chosen: Rewrite = async before => {
+      const name = latin1FromBytes(before.key);
+      return omitted.has(name) ? undefined : (values.get(name) ?? replace(before));
+    };
+    const part = { ...request, keys: chosenKeys, count: count - omitted.size };
+    return replacementChange(cluster, part, { rewrite: chosen, reader, notes }, { ...options, ...reading });
+  };
+  const choices = { verb: l10n.t('Replace in'), narrow };
   return gateChange(
     cluster,
-    { change: { ...question, task, apply, plan: { cluster, count, pages } }, writes, origin: 'edited' },
+    { change: { ...question, task, apply, choices, plan: { cluster, count, pages } }, writes, origin: 'edited' },
     options,
   );
 }

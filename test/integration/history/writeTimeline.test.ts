@@ -60,7 +60,7 @@ function describeEvents(events: readonly WatchEvent[], scope: HistoryScope, afte
 }
 
 function describeRows({ rows, lines }: WriteTimeline, after: bigint): readonly string[] {
-  const inLines = lines.flatMap(({ row, folded, isTransaction }) => (isTransaction ? folded : [row, ...folded]));
+  const inLines = lines.flatMap(({ row, folded, isGroup }) => (isGroup ? folded : [row, ...folded]));
   assert.equal(inLines.length, rows.length);
   assert.equal(new Set([...inLines, ...rows]).size, rows.length);
   return rows

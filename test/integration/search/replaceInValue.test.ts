@@ -1,18 +1,14 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import {
-  chosenPlace,
   createReplacer,
-  type LeftOut,
   type PlannedReplacements,
   planReplacements,
-  reviewedCopies,
-  wantedIn,
-  withoutInvalid,
 } from '#capabilities/search/shared/planReplacements';
 import { type TextChange, valueReplacer } from '#capabilities/search/shared/replaceInValue';
 import { bytesFromText, hexFromBytes, textFromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
+import type { KeyValue } from '#core/base/keyValue';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { readSchemaFile } from '#core/formats/readSchemaFile';
@@ -21,6 +17,7 @@ import { keyText } from '#core/keyspace/keyText';
 import { registryPrefixes } from '#core/kubernetes/registryPath';
 import type { ValueQuery } from '#core/values/valueQuery';
 import { moveKeys } from '#core/writes/moveKeys';
+import { plainCodec } from '#core/writes/valueCodec';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 
@@ -52,11 +49,11 @@ describe('replacing a text in values', () => {
   }
 
   /** Returns what would be stored for a value. */
-  async function written(key: string, value: string, changes: readonly TextChange[], leftOut: LeftOut = new Map()) {
+  async function written(key: string, value: string, changes: readonly TextChange[]) {
     const name = bytesFromText(key);
     const stored = bytesFromText(value);
     const replacer = await valueReplacer(connectionId, changes, registryPrefixes);
-    const result = await replacer.replace({ key: name, value: stored }, wantedIn(leftOut, name));
+    const result = await replacer.replace({ key: name, value: stored });
     return typeof result === 'object' ? textFromBytes(result.value) : result;
   }
 
@@ -80,8 +77,8 @@ describe('replacing a text in values', () => {
       secret: ['/registry/secrets/shop/s'],
     });
     assert.deepEqual(
-      planned.values.map(({ key, excerpts }) => [keyText(key), excerpts]),
-      [['/text', [{ before: '', removed: 'old', added: 'n"ew', after: '' }]]],
+      planned.keys.map(({ key }) => keyText(key)),
+      ['/text'],
     );
     await store.deletePrefix(bytesFromText('/'));
   });
@@ -102,7 +99,11 @@ describe('replacing a text in values', () => {
     const planned = await planReplacements(store, { connectionId, changes, source: { prefix: request.from } });
     assert.deepEqual([planned.count, keptKeys(planned)], [1, { notText: ['/a/latin1', '/a/utf16'] }]);
     const replacer = await createReplacer({ connectionId, changes }, registryPrefixes);
-    await moveKeys(store, request, { rewrite: reviewedCopies(planned, replacer, new Map()) });
+    const rewrite = async (original: KeyValue) => {
+      const result = await replacer.replace(original);
+      return typeof result === 'object' ? result.value : undefined;
+    };
+    await moveKeys(store, request, { rewrite });
     const copies = await store.range(prefixRange(request.to));
     assert.deepEqual(
       copies.keyValues.map(({ value }) => Buffer.from(value)),
@@ -167,33 +168,14 @@ describe('replacing a text in values', () => {
     await store.deletePrefix(bytesFromText('/'));
   });
 
-  it('copies no value that has the text and was written since the user reviewed the changes', async () => {
-    const values = { '/a/1': 'old old', '/a/2': 'old', '/a/3': 'none', '/a/4': 'none' };
-    const planned = await plan(values, change('old', 'new'));
-    await store.put(bytesFromText('/a/1'), bytesFromText('an old old'));
-    await store.put(bytesFromText('/a/3'), bytesFromText('other'));
-    await store.put(bytesFromText('/a/4'), bytesFromText('old'));
-    const leftOut = new Map([[hexFromBytes(bytesFromText('/a/1')), new Set([0])]]);
-    const replacer = await valueReplacer(connectionId, [change('old', 'new')], registryPrefixes);
+  it('copies no value that was written since the user reviewed the changes', async () => {
+    const { revision } = await plan({ '/a/1': 'old', '/a/2': 'old' }, change('old', 'new'));
+    await store.put(bytesFromText('/a/1'), bytesFromText('an old'));
+    await store.put(bytesFromText('/a/3'), bytesFromText('old'));
     const request = { from: bytesFromText('/a/'), to: bytesFromText('/b/'), isPrefix: true, isCopy: true };
-    const report = await moveKeys(store, request, { rewrite: reviewedCopies(planned, replacer, leftOut) });
-    assert.deepEqual([report.moved, report.left.map(({ why, count }) => [why, count])], [2, [['unreviewed', 2]]]);
-    const copies = await store.range(prefixRange(request.to));
-    assert.deepEqual(
-      copies.keyValues.map(({ value }) => textFromBytes(value)),
-      ['new', 'other'],
-    );
+    const report = await moveKeys(store, request, { shown: { reader: store, codec: plainCodec, revision } });
+    assert.deepEqual([report.moved, report.left.map(({ why, count }) => [why, count])], [1, [['unreviewed', 2]]]);
     await store.deletePrefix(bytesFromText('/'));
-  });
-
-  it('changes only the place that the user has chosen again, also if not all places are listed', () => {
-    const places = 50;
-    const one = chosenPlace('all', { place: 3, places, isChosen: true });
-    const key = bytesFromText('/a');
-    const isWanted = wantedIn(new Map(one ? [[hexFromBytes(key), one]] : []), key);
-    assert.deepEqual(Array.from({ length: places }, (_, place) => place).filter(isWanted), [3]);
-    assert.equal(chosenPlace(one, { place: 3, places, isChosen: false }), 'all');
-    assert.equal(chosenPlace(new Set([1]), { place: 1, places, isChosen: true }), undefined);
   });
 
   it('keeps the name of an object in the copy of kubectl apply, and changes the rest with the object', async () => {
@@ -230,28 +212,14 @@ describe('replacing a text in values', () => {
     }
   });
 
-  it('keeps the bytes of everything else, and of the places that the user leaves out', async () => {
+  it('keeps the bytes of everything else', async () => {
     const stored = '\ufeffold\r\nsame\nold';
-    const name = hexFromBytes(bytesFromText('/mixed'));
     const changes = [change('old', 'new')];
     assert.equal(await written('/mixed', stored, changes), '\ufeffnew\r\nsame\nnew');
-    assert.equal(await written('/mixed', stored, changes, new Map([[name, new Set([0])]])), '\ufeffold\r\nsame\nnew');
-    assert.equal(await written('/mixed', stored, changes, new Map([[name, 'all']])), undefined);
   });
 
   it('replaces several texts at once, and none in what another one has added', async () => {
     const changes = [change('staging', 'qa'), change('qa', 'staging'), change('stag', 'x')];
     assert.equal(await written('/a', 'staging qa staging', changes), 'qa staging qa');
-  });
-
-  it('leaves out a value that is valid only with all replacements', async () => {
-    const changes = [change('{', '['), change('}', ']'), change('"a":', '')];
-    const whole = await plan({ '/pair': '{"a":1}' }, ...changes);
-    assert.equal(whole.count, 1);
-    const replacer = await valueReplacer(connectionId, changes, registryPrefixes);
-    const [key] = whole.keys;
-    const leftOut = new Map([[hexFromBytes(key?.key ?? new Uint8Array()), new Set([0])]]);
-    const { kept } = await withoutInvalid(store, { planned: whole, replacer }, leftOut);
-    assert.deepEqual(keptKeys({ kept }), { refused: ['/pair'] });
   });
 });

@@ -69,7 +69,7 @@ describe('saving a document', function () {
       // Nothing here is encrypted: see savingEncrypted.test.ts.
       atRest: { open: async (_, value) => ({ plaintext: value }), seal: async (_, value) => ({ value }) },
       chooseEncryption: () => assert.fail('nothing was to be asked'),
-      confirmWrite: async target => confirm(target),
+      confirmWrite: async ({ target }) => confirm(target),
     });
     const whole: SaveRequest = {
       target: { connectionId: 'test', key },

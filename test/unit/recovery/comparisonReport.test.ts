@@ -1,16 +1,7 @@
 import assert from 'node:assert/strict';
 import { maxListed } from '#capabilities/recovery/compare/differenceList';
-import {
-  type ComparisonButton,
-  type DiffInput,
-  diffCapability,
-  type Selection,
-  selectDifferences,
-  undescribedRows,
-} from '#capabilities/recovery/index';
+import { type DiffInput, diffCapability } from '#capabilities/recovery/index';
 import { bytesFromText } from '#core/base/bytes';
-import { about } from '#report/buttons';
-import type { ReportView } from '#report/reportView';
 import { textOfReport } from '#report/writers/reportText';
 import { MemoryReader } from '#test/support/memoryReader';
 import { runToAnswer } from '#test/support/runInTest';
@@ -26,14 +17,8 @@ function numbered(prefix: string, length: number): readonly string[] {
   return Array.from({ length }, (_, index) => `${prefix}${String(index).padStart(5, '0')}`);
 }
 
-function selectionOfButton({ verdictActions = [], sections }: ReportView<ComparisonButton>, label: string): Selection {
-  const buttons = [...verdictActions, ...sections.flatMap(({ table }) => table?.rowLinks ?? [])];
-  const button = buttons.find(each => each.label === label);
-  return button?.id === 'select' ? button[about] : assert.fail(`There is no button ${label}.`);
-}
-
 describe('the report of a comparison', () => {
-  it('reads the changed fields only of its rows, also after a filter', async () => {
+  it('reads the changed fields only of its rows', async () => {
     const reader = new MemoryReader();
     const keys = [...numbered('/a/', 30), ...numbered('/b/', 20)];
     const since = putAll(reader, keys, 'old');
@@ -41,13 +26,6 @@ describe('the report of a comparison', () => {
     const first = await compare(reader, { since, limit: 5 });
     assert.equal(first.result.writes.size, 5);
     assert.match(textOfReport(first.report), /\/a\/ +30 changed.*\/a\/00000 +changed: .*old.* → .*new/s);
-
-    const earlier = selectDifferences(first.result, selectionOfButton(first.report, '/b/'));
-    assert.equal(undescribedRows(earlier).length, 5);
-    const { valuesReturned } = reader.work;
-    const filtered = await compare(reader, { since, earlier });
-    assert.equal(reader.work.valuesReturned - valuesReturned, 10);
-    assert.match(textOfReport(filtered.report), /• 20 changed.*\/b\/00000 +changed: /s);
   });
 
   it('omits Events until they are asked for', async () => {
@@ -55,8 +33,7 @@ describe('the report of a comparison', () => {
     putAll(reader, ['/registry/events/shop/web.1'], 'event');
     const answer = await compare(reader, { since: '2' });
     assert.equal(answer.report.verdict.sentence, 'No differences');
-    const all = selectDifferences(answer.result, selectionOfButton(answer.report, 'Show Events and Leases'));
-    assert.equal(answer.with(all).report.verdict.sentence, '1 created');
+    assert.equal((await compare(reader, { since: '2', all: true })).report.verdict.sentence, '1 created');
   });
 
   it('counts and pages beyond the differences that it keeps @slow', async () => {

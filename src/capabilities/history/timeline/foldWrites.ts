@@ -3,24 +3,16 @@
  * and Kubernetes renews its Leases all the time. etcd records no causes, so the results of a change are recognized by
  * their owners, their writers and their times.
  */
+
 import { latin1FromBytes } from '#core/base/bytes';
 import { getOrCreate, runsOf } from '#core/base/collections';
 import { internalRecords } from '#core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
 import { systemWriter } from '#core/why/alarmingChanges';
 import type { HistoryScope } from '../shared/historyScope';
+import { foldSeries } from './foldSeries';
+import type { HistoryLine } from './historyLine';
 import { changedFields, classifyWrite, isStatusRow, type RevisionRow, recordedTime } from './revisionRow';
-
-export interface HistoryLine {
-  /** The write that the line shows. For a transaction, its first write. */
-  readonly row: RevisionRow;
-  /** The writes that are folded into the line, newest first. For a transaction, all of its writes in their order. */
-  readonly folded: readonly RevisionRow[];
-  /** True if the line is about many keys that one request has written, such as the deletion of a prefix. */
-  readonly isTransaction?: boolean;
-  /** True if nobody has asked for the write, and it follows from no listed change. */
-  readonly isRoutine?: boolean;
-}
 
 /** Fewer keys of one transaction are easier to read as separate lines. */
 const minTransactionKeys = 4;
@@ -62,14 +54,16 @@ export function foldWrites(
   for (const run of runsOf(rows.toReversed(), ({ written }) => written.modRevision)) {
     const [row] = run;
     if (row && run.length >= minTransactionKeys) {
-      transactions.push({ row, folded: run, isTransaction: true, isRoutine: run.every(each => folder.isNoise(each)) });
+      transactions.push({ row, folded: run, isGroup: true, isRoutine: run.every(each => folder.isNoise(each)) });
     } else {
       folder.addAll(run);
     }
   }
   const indexes = new Map(rows.map((row, index) => [row, index]));
   const findIndex = ({ row }: HistoryLine) => indexes.get(row) ?? 0;
-  return [...folder.listLines(), ...transactions].sort((a, b) => findIndex(a) - findIndex(b));
+  const lines = [...folder.listLines(), ...transactions].sort((a, b) => findIndex(a) - findIndex(b));
+  // Whoever asks for the history of one key wants to see each of its values.
+  return 'key' in scope ? lines : foldSeries(lines);
 }
 
 /** The rows are folded again after each new write, and parsing their keys would take most of that time. */

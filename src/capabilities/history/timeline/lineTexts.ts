@@ -1,23 +1,32 @@
 /** The words of a history that the page and the terminal share. */
+
 import * as l10n from '@vscode/l10n';
+import { latin1FromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import type { RevisionTimeSpan } from '#core/keyspace/revisionClock';
+import { formatRevisions } from '#core/writes/revisionList';
 import { counted } from '#report/foundObjects';
+import { shownKey } from '#report/keyInput';
 import { keyGroupText } from '#report/keyRangeText';
-import { numberText } from '#report/messageText';
-import type { HistoryLine } from './foldWrites';
+import { numberText, shortened } from '#report/messageText';
+import type { HistoryLine } from './historyLine';
 import { classifyWrite, rowSummary } from './revisionRow';
 import type { WriteTimeline } from './writeTimeline';
 
-/** Returns the name of the keys of a transaction, such as "9 keys with the prefix /config/qa/". */
-export function transactionText({ folded }: HistoryLine): string {
-  return keyGroupText(folded.map(({ key }) => key));
+/** Returns the name of the keys of a group, such as "9 keys with the prefix /config/qa/". */
+export function groupText({ folded }: HistoryLine): string {
+  const keys = [...new Map(folded.map(({ key }) => [latin1FromBytes(key), key])).values()];
+  return keys.length === 1 ? keys.map(shownKey).join() : keyGroupText(keys);
 }
 
 /** Returns what the write of a line has done. */
-export function lineSummary({ row, folded, isTransaction }: HistoryLine): string {
-  if (!isTransaction) {
+export function lineSummary({ row, folded, isGroup, fields }: HistoryLine): string {
+  if (!isGroup) {
     return rowSummary(row);
+  }
+  if (fields !== undefined) {
+    const revisions = formatRevisions(folded.map(({ written }) => written.modRevision));
+    return l10n.t('{0} changed in {1} writes, revisions {2}', fields, numberText(folded.length), shortened(revisions));
   }
   const actions = new Set(folded.map(classifyWrite));
   const texts = {

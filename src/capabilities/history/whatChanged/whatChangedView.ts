@@ -24,11 +24,10 @@ import {
   routineTexts,
   trafficRiskTexts,
 } from '#report/whatChangedTexts';
-import { beforeThisSections } from '../../backups/shared/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcTimeText } from '../../timeSpanTexts';
 import { type JournalEntry, journalSection } from '../shared/journal';
-import { chooseHeadline, chooseLevel, type Headline, isLoss, isSame } from './chooseHeadline';
+import { chooseHeadline, chooseLevel, type Headline, isSame } from './chooseHeadline';
 
 export interface Timeline extends ChangeTimeline, Waiting {
   readonly source: SourceFacts;
@@ -172,9 +171,6 @@ function chooseTitle({ focus, problems }: Timeline): string {
   return problems.some(({ isOver }) => !isOver) ? l10n.t('Why Is This Unhealthy?') : l10n.t('Why');
 }
 
-/** The maximum number of lines before which a report offers to rebuild the cluster. */
-const maxMoments = 3;
-
 /** Returns true if the revision before a line is known. A flood is noticed only some time after it has begun. */
 export function hasMomentBefore({ isDifference, source }: Timeline, { cause }: TimelineLine): boolean {
   return !isDifference && !source.isKine && !cause.isRecorded && cause.action !== 'flood';
@@ -183,20 +179,12 @@ export function hasMomentBefore({ isDifference, source }: Timeline, { cause }: T
 /** Returns the report for a terminal or an agent. A tab has a button in each line instead of the commands. */
 export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
   const view = whatChangedView(timeline, { omitsCounts: true });
-  // Anything else is undone by restoring one object.
-  const losses = timeline.lines.filter(
-    line => isLoss(line) && !line.cause.existsAgain && line.role !== 'repair' && hasMomentBefore(timeline, line),
-  );
-  const moments = losses.slice(0, maxMoments).map(line => ({ name: causeText(line), revision: line.revision - 1n }));
   const fetching = {
     title: l10n.t('For the Whole History'),
     text: [l10n.t('This copies the write-ahead log of a member, which contains every Secret, and reads it.')],
     commands: [`${timeline.logCopy}; etcdscope changes --wal member.tgz`],
   };
-  const offers = presentItems([
-    ...beforeThisSections(timeline.source, timeline.files, moments),
-    timeline.logCopy ? fetching : undefined,
-  ]);
+  const offers = presentItems([timeline.logCopy ? fetching : undefined]);
   const limit = Math.min(maxLines, timeline.lines.length + timeline.omittedLines);
   const more = limit > timeline.lines.length && l10n.t('To list more, add {0}.', `--limit ${limit}`);
   const page = presentItems([...lineCountTexts(timeline), more]).join(' ');

@@ -14,9 +14,11 @@ import { revisionsOf } from '#core/writes/revisionList';
 import { namesOf } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
 import type { ApplyContext, ChangeOutcome } from '../../clusterChange';
+import { writeOf } from '../applyPlan';
 import { grantLeases, revokeUnused, withGrantedLeases } from '../newLeases';
 import { groupSentences, type OutcomeGroup } from '../outcomeSentences';
 import { objectReader, withReason } from '../shared/changedCluster';
+import { canUndo, rangeAround, type UndoableWrite } from '../shared/undoableWrite';
 import type { KeyPlan } from './keyPlan';
 
 /**
@@ -29,6 +31,7 @@ export async function applyExactly(plan: KeyPlan, task: string, context: ApplyCo
   const store = await context.writer(cluster);
   const granted = await grantLeases(store, newLeases, signal);
   const tally = new Tally();
+  let undo: UndoableWrite | undefined;
   try {
     for await (const changes of plan.pages({ signal })) {
       const done = tally.written;
@@ -39,6 +42,7 @@ export async function applyExactly(plan: KeyPlan, task: string, context: ApplyCo
         applyPage(store, plan, changes, granted, { signal, onProgress }),
       );
       tally.add(report.changes);
+      undo = plan.isAtomic && canUndo(changes) ? writeOf(report.changes, rangeAround(changes)) : undefined;
       if (report.outcome !== 'done') {
         tally.stop(report.reason);
         break;
@@ -50,7 +54,7 @@ export async function applyExactly(plan: KeyPlan, task: string, context: ApplyCo
   }
   const unused = [...granted.values()].filter(id => !tally.leases.has(id));
   await revokeUnused(store, unused);
-  return outcomeOf(plan, tally);
+  return { ...outcomeOf(plan, tally), undo };
 }
 
 function applyPage(

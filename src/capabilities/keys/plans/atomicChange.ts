@@ -51,7 +51,7 @@ export async function atomicChange(change: ClusterChange, options: CallOptions =
     },
     { ...options, skipValidation: true },
   );
-  return gated.apply ? { ...change, plan: atomic, alternatives: [], apply: withOmissions(gated.apply, change) } : gated;
+  return gated.apply ? { ...change, plan: atomic, apply: withOmissions(gated.apply, change) } : gated;
 }
 
 /** A plan that leaves out keys does not become a success by being atomic. */

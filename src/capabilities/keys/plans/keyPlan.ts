@@ -34,8 +34,6 @@ export interface KeyPlan extends Pick<ChangePlan, 'groupOf' | 'stopsAtConflict'>
   readonly isAtomic?: boolean;
   /** True for a single key whose question says all that its row would. */
   readonly isInQuestion?: boolean;
-  /** The lines of the question that name a few of its keys, for a dialog. The table replaces them. */
-  readonly excerptLines?: readonly string[];
   /** Why writing its rows would not have the same effect, so that it can be neither saved nor made atomic. */
   readonly inexactReason?: string | undefined;
 }

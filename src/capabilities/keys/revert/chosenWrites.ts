@@ -1,10 +1,10 @@
 /** Reads the writes of some revisions, and joins those of a key that no other write separates. */
 
 import { getOrCreate } from '#core/base/collections';
-import type { CallOptions } from '#core/base/keyValue';
 import type { HistoryWrite, ReadWrites, WriteHistory } from '#core/keyspace/writeHistory';
 import { describeRegistryKey } from '#core/kubernetes/registryPath';
 import type { RevisionList } from '#core/writes/revisionList';
+import type { ChangeControl } from '../../clusterChange';
 import { maxWrittenBytes } from '../keyWrites';
 
 /** Consecutive writes of a key. The values are as they were stored, and undefined if the key did not exist. */
@@ -33,11 +33,17 @@ export interface ChosenWrites extends ReadWrites {
   readonly isTooLarge: boolean;
 }
 
+export interface WriteSelection {
+  readonly prefix: Uint8Array | undefined;
+  /** Returns false for the writes of a chosen revision that stay. */
+  readonly includes?: ((key: Uint8Array, revision: bigint) => boolean) | undefined;
+}
+
 /** @throws EtcdscopeError whatever reading throws. */
 export async function readChosenWrites(
   history: WriteHistory,
   revisions: RevisionList,
-  options: CallOptions & { readonly prefix: Uint8Array | undefined; readonly progress?: (share: number) => void },
+  { includes, ...options }: WriteSelection & ChangeControl,
 ): Promise<ChosenWrites> {
   const keys = new Map<string, WrittenKey>();
   const span = { ...options, since: (revisions[0]?.[0] ?? 1n) - 1n, until: revisions.at(-1)?.[1] };
@@ -47,7 +53,8 @@ export async function readChosenWrites(
     while ((revisions[range]?.[1] ?? write.revision) < write.revision) {
       range++;
     }
-    if (write.revision >= (revisions[range]?.[0] ?? write.revision + 1n) && bytes <= maxWrittenBytes) {
+    const isInRange = write.revision >= (revisions[range]?.[0] ?? write.revision + 1n);
+    if (isInRange && includes?.(write.key, write.revision) !== false && bytes <= maxWrittenBytes) {
       const { id, key, revision } = write;
       const written = getOrCreate(keys, id, () => ({ key: key.slice(), runs: [], revision, isOpen: false }));
       written.revision = revision;

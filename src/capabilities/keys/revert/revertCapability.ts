@@ -8,20 +8,21 @@ import { keyText } from '#core/keyspace/keyText';
 import { currentRevision } from '#core/keyspace/readKey';
 import { hasWriteHistory } from '#core/keyspace/writeHistory';
 import { type DesiredKey, withCurrentStates } from '#core/writes/changePlan';
-import { parseRevisions, type RevisionList } from '#core/writes/revisionList';
+import { formatRevisionList, parseRevisions, type RevisionList } from '#core/writes/revisionList';
 import { namesOf, prefixFromInput } from '#report/keyInput';
 import { bytesText, keysText, numberText, shortened } from '#report/messageText';
 import type { Prose } from '#report/reportView';
-import { argument, type Capability, field, inputOf, inTerminal, required } from '../../capability';
+import { argument, type Capability, field, inputOf, inTerminal, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, refusedChange, unmetChange } from '../../clusterChange';
 import { optionName } from '../../commandText';
 import { prefixOption } from '../../nameFields';
+import type { Source } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 import { keyWrites, maxWrittenBytes, type WritingTexts } from '../keyWrites';
 import { type ChangedCluster, objectReader, writableCluster } from '../shared/changedCluster';
 import { corruptionLines, isFromOtherCluster, openChangeSource } from '../shared/changeSource';
-import { skipValidationField } from '../writeGate';
-import { type ChosenWrites, readChosenWrites, type WrittenKey } from './chosenWrites';
+import { type GateOptions, skipValidationField } from '../writeGate';
+import { type ChosenWrites, readChosenWrites, type WriteSelection, type WrittenKey } from './chosenWrites';
 import { revertKey } from './revertKey';
 
 /** A change of a million keys can have tens of thousands of revisions. */
@@ -50,58 +51,78 @@ export const revertCapability: Capability<'cluster', ShapeType<typeof input>, Cl
   changesKeys: true,
   input,
   run: async (target, { revisions: typed, prefix, from, skipValidation }, context) => {
-    const { signal, progress } = context;
+    const { signal } = context;
     const cluster = await writableCluster(target, context);
     const source = await openChangeSource(cluster, from, context);
     const newest = await currentRevision(source.reader, { signal });
     const revisions = parseRevisions(typed);
     const problem = findProblem(typed, revisions, newest);
-    const history = source.wholeReader;
-    if (!revisions || problem || !hasWriteHistory(history)) {
-      return refusedChange(l10n.t('Nothing was written.'), problem ?? l10n.t('This source has no history of writes.'));
+    if (!revisions || problem) {
+      return refusedChange(l10n.t('Nothing was written.'), problem);
     }
-    const span = { signal, progress, prefix: prefix ? prefixFromInput(prefix) : undefined };
-    const writes = await readChosenWrites(history, revisions, span);
-    const gap = describeGap(writes, revisions);
-    if (gap) {
-      return refusedChange(l10n.t('Nothing was written.'), gap);
-    }
-    const { desired, conflicts, notes, lacksWrites } = await revertKeys(cluster, writes.keys, { signal });
-    const isBehind = (await currentRevision(cluster.store, { signal })) < (revisions.at(-1)?.[1] ?? 0n);
-    if (lacksWrites || isBehind || (await isFromOtherCluster(cluster, source))) {
-      return refusedChange(
-        l10n.t('Nothing was written.'),
-        l10n.t('This cluster has not had these writes: the source is from a different one, or it was restored since.'),
-      );
-    }
-    const unknown = writes.keys.filter(({ omitted }) => omitted === 'unknown').map(({ key }) => key);
-    const warnings = presentItems([
-      conflicts.length > 0 &&
-        l10n.t('Not or only partly reverted, because of later changes: {0}.', keysText(conflicts.length)),
-      unknown.length > 0 && l10n.t('Not reverted, because the source lacks their values: {0}.', namesOf(unknown)),
-      !prefix && isPartlyReadable(source) && l10n.t('The keys that you cannot read are not included.'),
-      ...(await corruptionLines(source)),
-    ]);
-    const texts: WritingTexts = {
-      source: l10n.t('From: {0}', `${shortened(source.configuration.name)} @ ${shortened(typed)}`),
-      question: keys => l10n.t('Revert the writes to {0}?', keys),
-      confirmLabel: l10n.t('Revert'),
-      task: l10n.t('Reverting writes'),
-      done: (keys, all) => l10n.t('Changed {0} of {1}.', keys, all),
-      nothing: () => [l10n.t('There is nothing to revert.'), ...notes].join(' '),
-      notes,
-      warnings,
-    };
-    const change =
-      desired.length === 0 && warnings.length > 0
-        ? unmetChange(l10n.t('Nothing was written.'), ...warnings, ...notes)
-        : await keyWrites(cluster, desired, texts, { ...context, skipValidation, origin: 'former' });
-    const listed =
-      conflicts.length > 0 ? [{ title: l10n.t('Conflicts, Which Stay as They Are'), items: conflicts }] : [];
-    return { ...change, consequences: [...change.consequences, ...listed] };
+    const wanted = { revisions, prefix: prefix ? prefixFromInput(prefix) : undefined };
+    return revertedWrites(cluster, source, wanted, { ...context, skipValidation });
   },
   report: change => changeReport(revertCapability.title, change),
 };
+
+export interface RevertedWrites extends Pick<WriteSelection, 'prefix' | 'includes'> {
+  readonly revisions: RevisionList;
+}
+
+/** Returns the change that takes back writes. @throws EtcdscopeError whatever reading throws. */
+export async function revertedWrites(
+  cluster: ChangedCluster,
+  source: Source,
+  { revisions, prefix, includes }: RevertedWrites,
+  context: RunContext & GateOptions,
+): Promise<ClusterChange> {
+  const { signal, progress } = context;
+  const history = source.wholeReader;
+  if (!hasWriteHistory(history)) {
+    return refusedChange(l10n.t('Nothing was written.'), l10n.t('This source has no history of writes.'));
+  }
+  const writes = await readChosenWrites(history, revisions, { signal, progress, prefix, includes });
+  const gap = describeGap(writes, revisions);
+  if (gap) {
+    return refusedChange(l10n.t('Nothing was written.'), gap);
+  }
+  const { desired, conflicts, notes, lacksWrites } = await revertKeys(cluster, writes.keys, { signal });
+  const isBehind = (await currentRevision(cluster.store, { signal })) < (revisions.at(-1)?.[1] ?? 0n);
+  if (lacksWrites || isBehind || (await isFromOtherCluster(cluster, source))) {
+    return refusedChange(
+      l10n.t('Nothing was written.'),
+      l10n.t('This cluster has not had these writes: the source is from a different one, or it was restored since.'),
+    );
+  }
+  const unknown = writes.keys.filter(({ omitted }) => omitted === 'unknown').map(({ key }) => key);
+  const warnings = presentItems([
+    conflicts.length > 0 &&
+      l10n.t('Not or only partly reverted, because of later changes: {0}.', keysText(conflicts.length)),
+    unknown.length > 0 && l10n.t('Not reverted, because the source lacks their values: {0}.', namesOf(unknown)),
+    !prefix && isPartlyReadable(source) && l10n.t('The keys that you cannot read are not included.'),
+    ...(await corruptionLines(source)),
+  ]);
+  const texts: WritingTexts = {
+    source: l10n.t(
+      'From: {0}',
+      `${shortened(source.configuration.name)} @ ${shortened(formatRevisionList(revisions))}`,
+    ),
+    question: keys => l10n.t('Revert the writes to {0}?', keys),
+    confirmLabel: l10n.t('Revert'),
+    task: l10n.t('Reverting writes'),
+    done: (keys, all) => l10n.t('Changed {0} of {1}.', keys, all),
+    nothing: () => [l10n.t('There is nothing to revert.'), ...notes].join(' '),
+    notes,
+    warnings,
+  };
+  const change =
+    desired.length === 0 && warnings.length > 0
+      ? unmetChange(l10n.t('Nothing was written.'), ...warnings, ...notes)
+      : await keyWrites(cluster, desired, texts, { ...context, origin: 'former' });
+  const listed = conflicts.length > 0 ? [{ title: l10n.t('Conflicts, Which Stay as They Are'), items: conflicts }] : [];
+  return { ...change, consequences: [...change.consequences, ...listed] };
+}
 
 function findProblem(typed: string, revisions: RevisionList | undefined, newest: bigint): string | undefined {
   const isKnown = (list: RevisionList | undefined) => list !== undefined && (list.at(-1)?.[1] ?? 0n) <= newest;

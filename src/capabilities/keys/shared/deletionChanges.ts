@@ -28,7 +28,14 @@ import { expectedState } from '#core/writes/writeAttempts';
 import { namesOf, quoted } from '#report/keyInput';
 import { keysText, numberText, shortened } from '#report/messageText';
 import type { ChangeControl } from '../../clusterChange';
-import { type ChangeOutcome, type ClusterChange, noChange, questionOf, routine } from '../../clusterChange';
+import {
+  type ChangeOutcome,
+  type ClusterChange,
+  noChange,
+  questionOf,
+  refusedChange,
+  routine,
+} from '../../clusterChange';
 import { zeroDelimitedText } from '../../keyContent';
 import { knownRegistries } from '../../knownRegistries';
 import { prefixOverreach } from '../../prefixNeighbor';
@@ -47,6 +54,7 @@ import {
   maxListedKeys,
 } from './changeLines';
 import { containerRefusal } from './containerRefusal';
+import { chosenChanges } from './planChoices';
 import { canUndo, maxUndoBytes, type UndoableWrite } from './undoableWrite';
 
 const resourcesWithEntries: ReadonlySet<string> = new Set(['secrets', 'configmaps']);
@@ -130,6 +138,10 @@ export async function plannedDeletion(
   return {
     effects: keys.map(key => ({ action: 'delete', key })),
     plan: planOf(cluster, plan.changes),
+    choices: {
+      verb: l10n.t('Delete'),
+      narrow: part => plannedDeletion(cluster, { ...plan, changes: chosenChanges(plan.changes, part) }, notes),
+    },
     ...questionOf(cluster.configuration, {
       question: l10n.t('Delete {0}?', keysText(keys.length)),
       confirmLabel: deleteLabel(keys.length),
@@ -190,6 +202,19 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
   return {
     effects: [{ action: 'delete', prefix, count }],
     plan: { cluster, count, isAtomic: !hasObjects, pages: options => deletedPages(store, prefix, sample, options) },
+    choices: {
+      verb: l10n.t('Delete'),
+      narrow: async (part, options) => {
+        if (count > maxDeletedOneByOne) {
+          return refusedChange(tooManyText(maxDeletedOneByOne));
+        }
+        const pages: (readonly PlannedChange[])[] = [];
+        for await (const page of deletedPages(store, prefix, sample, { ...options, skipsDeletedValues: !kept })) {
+          pages.push(chosenChanges(page, part));
+        }
+        return plannedDeletion(cluster, { unchanged: 0, changes: pages.flat() });
+      },
+    },
     ...questionOf(configuration, {
       question: l10n.t('Delete {0}?', selectionText(prefix, count, configuration)),
       confirmLabel: deleteLabel(count),

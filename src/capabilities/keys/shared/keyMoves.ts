@@ -1,31 +1,28 @@
 import * as l10n from '@vscode/l10n';
-import { concatBytes, emptyBytes } from '#core/base/bytes';
+import { concatBytes, emptyBytes, latin1FromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions } from '#core/base/keyValue';
 import { keyText } from '#core/keyspace/keyText';
-import { sampleKeys } from '#core/keyspace/sampleKeys';
+import type { KeySample } from '#core/keyspace/sampleKeys';
 import type { LeftKeys } from '#core/writes/applyChanges';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import { runWithJournal } from '#core/writes/changeJournal';
 import { moveConflicts } from '#core/writes/moveConflicts';
-import { type CopyRewrite, isMoveRepeatable, type MoveReport, moveKeys } from '#core/writes/moveKeys';
+import { type CopyRewrite, isMoveRepeatable, type MoveOptions, type MoveReport, moveKeys } from '#core/writes/moveKeys';
 import { quoted } from '#report/keyInput';
-import { firstTexts, keysText } from '#report/messageText';
+import { keysText } from '#report/messageText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../../clusterChange';
 import { describeOverlap, movedPages } from '../movedPages';
 import { gateChange } from '../writeGate';
 import { type ChangedCluster, objectReader, undoLine, withReason } from './changedCluster';
 import { bypassLine, connectionLine } from './changeLines';
 import { containerRefusal } from './containerRefusal';
+import type { ChosenPart } from './planChoices';
 import { writesOfMove } from './plannedWrites';
-
-/** The maximum number of keys that a question names. */
-const maxNamed = 5;
 
 /** Describes copies whose values differ from the originals. */
 export interface ChangedCopies {
   readonly rewrite: CopyRewrite;
-  readonly count: number;
   /** Additional lines for the question. */
   readonly notes: readonly string[];
 }
@@ -41,26 +38,50 @@ export async function keyMove(
   { changed, signal }: CallOptions & { readonly changed?: ChangedCopies | undefined },
 ): Promise<ClusterChange<MoveOutcome>> {
   const { from, to, isPrefix, isCopy } = request;
-  const { configuration, store } = cluster;
-  const { keys, count, revision } = isPrefix
-    ? await sampleKeys(store, from, maxNamed)
-    : { ...(await store.range({ key: from, countOnly: true })), keys: [from], count: 1 };
+  const { store } = cluster;
+  const counted = await store.range({ ...(isPrefix ? prefixRange(from) : { key: from }), countOnly: true });
+  const { revision } = counted;
+  const count = isPrefix ? counted.count : 1;
   if (count === 0) {
     return noChange(l10n.t('There are no keys with the prefix {0}.', quoted(from)));
   }
   const conflicts = isPrefix ? await moveConflicts(store, request, { signal }) : { count: 0 };
-  const free = count - conflicts.count;
-  if (free <= 0) {
+  if (count <= conflicts.count) {
     return refusedChange(l10n.t('Nothing was changed: all of these names are taken in {0}.', quoted(to)));
   }
   const refusal = isCopy ? undefined : await containerRefusal(cluster, isPrefix ? { prefix: from } : { keys: [from] });
   if (refusal) {
     return refusal;
   }
+  return describeMove(cluster, request, { count, revision, conflicts, changed }, { signal });
+}
+
+/** What was read about the keys of a move. */
+interface FoundKeys extends Pick<KeySample, 'count' | 'revision'> {
+  readonly conflicts: { readonly count: number; readonly first?: Uint8Array | undefined };
+  readonly changed: ChangedCopies | undefined;
+}
+
+async function describeMove(
+  cluster: ChangedCluster,
+  request: MoveRequest,
+  found: FoundKeys,
+  { part, signal }: CallOptions & { readonly part?: ChosenPart },
+): Promise<ClusterChange<MoveOutcome>> {
+  const { from, to, isPrefix, isCopy } = request;
+  const { count, revision, conflicts, changed } = found;
+  const { configuration, store } = cluster;
+  const omitted = part?.omitted.size ?? 0;
+  const free = count - conflicts.count - omitted;
+  const chosen: Pick<MoveOptions, 'rewrite' | 'isOmitted'> = {
+    isOmitted: key => part?.omitted.has(latin1FromBytes(key)) === true,
+    rewrite: async original =>
+      part?.values.get(latin1FromBytes(concatBytes(to, original.key.subarray(from.length)))) ??
+      changed?.rewrite(original),
+  };
   const question = isCopy
     ? l10n.t('Copy {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to))
     : l10n.t('Move {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to));
-  const excerptLines = isPrefix && conflicts.count === 0 ? firstTexts(keys, maxNamed, quoted, count) : [];
   const lines = [
     connectionLine(configuration),
     bypassLine([{ key: from }, { key: to }], store.etcdPrefixes),
@@ -71,7 +92,6 @@ export async function keyMove(
           quoted(concatBytes(to, conflicts.first ?? emptyBytes)),
         )
       : undefined,
-    ...excerptLines,
     ...(changed?.notes ?? []),
     describeValuesAndLeases(request, changed),
     undoLine(cluster, 'memory'),
@@ -84,33 +104,31 @@ export async function keyMove(
     plan: {
       cluster,
       count: free,
-      excerptLines,
       inexactReason: await describeOverlap(store, request),
-      pages: options => movedPages(store, request, { ...options, revision, rewrite: changed?.rewrite }),
+      pages: options => movedPages(store, request, { ...options, ...chosen, revision }),
     },
+    choices: isPrefix
+      ? { verb: confirmLabel, narrow: (part, options) => describeMove(cluster, request, found, { ...options, part }) }
+      : undefined,
     apply: async ({ signal, progress, writer }) => {
       const current = await writer(cluster);
-      // A move with changed values is not journaled for resuming, because that would copy the remaining keys with their
-      // original values.
-      const move = changed || !isMoveRepeatable(request) ? {} : { move: request };
+      // Resuming from the journal would take all remaining keys, with their original values.
+      const move = changed || omitted > 0 || !isMoveRepeatable(request) ? {} : { move: request };
       const places = isPrefix ? { createsBelow: to, ...move } : { keys: [{ key: to, modRevision: 0n }] };
-      const options = { signal, onProgress: (moved: number) => progress?.(moved / free), rewrite: changed?.rewrite };
+      const options = { signal, onProgress: (moved: number) => progress?.(moved / free), ...chosen };
       const report = await runWithJournal(current, { connectionId: configuration.id, task, ...places }, () =>
         moveKeys(current, request, { ...options, shown: { ...objectReader(cluster, current), revision } }),
       );
       return outcomeOf(cluster, request, report, free);
     },
   };
-  const writes = writesOfMove(store, request, changed?.rewrite);
+  const writes = writesOfMove(store, request, chosen);
   return gateChange(cluster, { change, writes, origin: 'copied' }, { signal });
 }
 
 function describeValuesAndLeases({ isCopy }: MoveRequest, changed: ChangedCopies | undefined): string {
   if (changed) {
-    return l10n.t(
-      'Copies with changed values: {0}. The leases are the same: a copy with a lease expires with the original.',
-      keysText(changed.count),
-    );
+    return l10n.t('The copies have the same leases. A copy with a lease expires with the original.');
   }
   return isCopy
     ? l10n.t('The copies have the same values and leases. A copy with a lease expires with the original.')

@@ -4,8 +4,9 @@ import * as l10n from '@vscode/l10n';
 import { equalBytes, latin1FromBytes } from '#core/base/bytes';
 import { getOrCreate, presentItems } from '#core/base/collections';
 import { yieldIfDue } from '#core/base/eventLoop';
-import { formatLeaseId } from '#core/base/keyValue';
+import { formatLeaseId, type KeyValue } from '#core/base/keyValue';
 import { keyText } from '#core/keyspace/keyText';
+import type { ValueChange } from '#core/values/describeChange';
 import type { PlannedChange } from '#core/writes/changePlan';
 import { changeWords, fieldText, unreadText, withoutCompanions } from '#report/changeWords';
 import { numberText } from '#report/messageText';
@@ -14,8 +15,10 @@ import { describeWrite } from '../../describeWrite';
 import { decrypting } from '../../encryption/shared/decrypting';
 import { leaseWords } from '../leaseNotes';
 import { actionOf, type KeyPlan, type RowAction } from '../plans/keyPlan';
+import type { ChangedCluster } from './changedCluster';
 
 export interface PlanRow {
+  readonly change: PlannedChange;
   readonly key: Uint8Array;
   readonly action: RowAction;
   /** The former name of a key that is moved. */
@@ -31,7 +34,12 @@ export interface RowChanges {
   readonly lines: readonly string[];
   /** False if they lack a value, so that two rows with the same lines can still be different changes. */
   readonly isExact: boolean;
+  /** What the lines describe, if they are about fields. */
+  readonly change?: ValueChange;
 }
+
+/** What is needed to describe the values of a row. */
+export type RowKeyspace = Pick<ChangedCluster, 'atRest' | 'configuration' | 'etcdPrefixes'>;
 
 export type RowOptions = Pick<RunContext, 'signal' | 'conceal'>;
 
@@ -39,7 +47,10 @@ export type RowOptions = Pick<RunContext, 'signal' | 'conceal'>;
 const maxFields = 1000;
 
 /** @throws EtcdscopeError as the pages of the plan do. */
-export async function* readRows(plan: KeyPlan, options: RowOptions = {}): AsyncGenerator<PlanRow> {
+export async function* readRows(
+  plan: KeyPlan,
+  { hasDeletedValues = false, ...options }: RowOptions & { readonly hasDeletedValues?: boolean } = {},
+): AsyncGenerator<PlanRow> {
   const { cluster, review } = plan;
   const { signal } = options;
   const context = { ...options, decrypt: decrypting(cluster, cluster.configuration.id, signal) };
@@ -49,13 +60,13 @@ export async function* readRows(plan: KeyPlan, options: RowOptions = {}): AsyncG
       getOrCreate(remarks, latin1FromBytes(key), () => new Set()).add(sentence);
     }
   }
-  for await (const page of plan.pages({ signal, skipsDeletedValues: true })) {
+  for await (const page of plan.pages({ signal, skipsDeletedValues: !hasDeletedValues })) {
     for (const change of page) {
       await yieldIfDue();
       const { key, movedFrom } = change;
       const hazards = presentItems([...(remarks.get(latin1FromBytes(key)) ?? []), describeLease(plan, change)]);
-      const describe = () => describeRow(plan, change, context);
-      yield { key, action: actionOf(change), from: movedFrom?.key, hazards, describe };
+      const describe = () => describePlanned(cluster, change, context);
+      yield { change, key, action: actionOf(change), from: movedFrom?.key, hazards, describe };
     }
   }
 }
@@ -71,11 +82,18 @@ function describeLease({ leases = new Map(), newLeases }: KeyPlan, change: Plann
     : leaseWords(change, new Map([[lease, seconds]]));
 }
 
-async function describeRow(
-  { cluster }: KeyPlan,
-  { key, before, value, movedFrom }: PlannedChange,
+/** Returns the state that the value of a row is compared with: the stored one, or the original of a changed copy. */
+export function findBase({ before, copiedFrom, value }: PlannedChange): KeyValue | undefined {
+  return before ?? (copiedFrom && value && !equalBytes(copiedFrom.value, value) ? copiedFrom : undefined);
+}
+
+export async function describePlanned(
+  cluster: RowKeyspace,
+  planned: PlannedChange,
   context: RunContext,
 ): Promise<RowChanges> {
+  const { key, value, movedFrom } = planned;
+  const before = findBase(planned);
   if (movedFrom) {
     return { lines: [l10n.t('from {0}', keyText(movedFrom.key))], isExact: true };
   }
@@ -98,5 +116,6 @@ async function describeRow(
   return {
     lines: presentItems([...fields.map(fieldText), omitted > 0 && l10n.t('and {0} more fields', numberText(omitted))]),
     isExact: omitted === 0 && fields.every(field => field.what === 'removed' || field.after !== undefined),
+    change,
   };
 }

@@ -5,7 +5,7 @@ import { compareBytes } from '#core/base/bytes';
 import { getOrCreate, presentItems } from '#core/base/collections';
 import { keyText } from '#core/keyspace/keyText';
 import { keysText } from '#report/messageText';
-import type { Prose, ReportSection, ReportTable } from '#report/reportView';
+import type { Prose, ReportTable } from '#report/reportView';
 import type { ClusterChange } from '../../clusterChange';
 import type { KeyPlan, RowAction } from '../plans/keyPlan';
 import { type PlanRow, type RowChanges, type RowOptions, readRows } from './planRows';
@@ -98,7 +98,7 @@ function cellsOf({ action, hazards }: PlanRow, name: Prose, lines: readonly stri
   return [[[nameAction(action)], name, [first]], ...others.map(line => [[''], [''], [line]])];
 }
 
-function nameAction(action: RowAction): string {
+export function nameAction(action: RowAction): string {
   switch (action) {
     case 'create':
       return l10n.t('create');
@@ -130,14 +130,8 @@ export function tabulatedPlan({ plan, apply }: ClusterChange): KeyPlan | undefin
 }
 
 /** Returns the consequences of a change without the first keys of its plan, which the table replaces. */
-export function withoutExcerpt<Section extends Pick<ReportSection, 'items'>>(
-  sections: readonly Section[],
-  { excerptLines }: KeyPlan,
-): readonly Section[] {
-  const isKept = ([first]: Prose) => typeof first !== 'string' || !excerptLines?.includes(first);
-  return sections
-    .filter(section => !('isExcerpt' in section))
-    .map(section => (section.items ? { ...section, items: section.items.filter(isKept) } : section));
+export function withoutExcerpt<Section extends object>(sections: readonly Section[]): readonly Section[] {
+  return sections.filter(section => !('isExcerpt' in section));
 }
 
 /** The lines of a table that fit into the answer to an agent. */
@@ -160,7 +154,7 @@ export async function withFirstRows(change: ClusterChange, options: RowOptions):
       text: [notes.join(' ')],
       table: { ...table, rows: table.rows.slice(0, maxLinesOfAnswer) },
     };
-    return { ...change, consequences: [...withoutExcerpt(change.consequences, plan), section] };
+    return { ...change, consequences: [...withoutExcerpt(change.consequences), section] };
   }
   return change;
 }

@@ -15,7 +15,7 @@ import type { MoveRequest } from '#core/writes/changeJournal';
 import type { DesiredKey, PlannedChange } from '#core/writes/changePlan';
 import { CompressedWrites } from '#core/writes/compressedWrites';
 import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
-import { type CopyRewrite, findRenameObstacle } from '#core/writes/moveKeys';
+import { findRenameObstacle, type MoveOptions } from '#core/writes/moveKeys';
 import type { Rewrite, RewriteRequest } from '#core/writes/rewriteValues';
 import { valueToWrite } from '#core/writes/valueToWrite';
 import type { CheckedWrite } from '../../values/shared/reviewWrites';
@@ -70,7 +70,7 @@ export function writesOfPlan(
 export async function* writesOfMove(
   reader: KeyspaceReader,
   { from, to, isPrefix }: MoveRequest,
-  rewrite?: CopyRewrite,
+  { rewrite, isOmitted }: Pick<MoveOptions, 'rewrite' | 'isOmitted'> = {},
 ): AsyncGenerator<CheckedWrite> {
   if (!canHaveObjects(to, reader.etcdPrefixes)) {
     return;
@@ -78,9 +78,8 @@ export async function* writesOfMove(
   for await (const page of isPrefix ? keyPagesBelow(reader, from, {}) : readKeyPages(reader, [{ key: from }], {})) {
     for (const original of page) {
       const key = concatBytes(to, original.key.subarray(from.length));
-      if (!findRenameObstacle(original, key, reader.etcdPrefixes)) {
-        const changed = await rewrite?.(original);
-        yield { key, value: typeof changed === 'object' ? changed : original.value };
+      if (!isOmitted?.(key) && !findRenameObstacle(original, key, reader.etcdPrefixes)) {
+        yield { key, value: (await rewrite?.(original)) ?? original.value };
       }
     }
   }

@@ -13,9 +13,8 @@ import type { Differences } from './selectDifferences';
 /** The rows whose values are in memory at a time. They are read in one round trip. */
 const describedTogether: BatchLimits<ListedDifference> = { ...keysPerTransaction, maxItems: 100 };
 
-/** Returns the changed rows whose values have not been read yet. */
-export function undescribedRows({ rows, writes }: Differences): readonly ListedDifference[] {
-  return rows.items.filter(row => row.kind === 'changed' && !writes.has(row));
+function changedRows({ rows }: Differences): readonly ListedDifference[] {
+  return rows.items.filter(row => row.kind === 'changed');
 }
 
 /**
@@ -30,7 +29,7 @@ export async function describeRows(
   const { etcdPrefixes } = differences.comparison;
   const { signal } = context;
   const writes = new Map(differences.writes);
-  for (const rows of batchesOf(undescribedRows(differences), describedTogether)) {
+  for (const rows of batchesOf(changedRows(differences), describedTogether)) {
     const leftKeys = rows.map(({ key, leftKey = key, leftRevision }) => ({ key: leftKey, revision: leftRevision }));
     const rightKeys = rows.map(({ key, rightRevision }) => ({ key, revision: rightRevision }));
     const [leftStates, rightStates] = await Promise.all([

@@ -19,12 +19,11 @@ import { areDifferentClusters } from '../../sameCluster';
 import { type Source, sourceAt } from '../../source';
 import { type ComparedSource, listComparison } from './compareSources';
 import { areTwoPlaces, type Comparison, sideFacts } from './comparison';
-import type { ComparisonButton } from './comparisonButtons';
 import { comparisonReport } from './comparisonReport';
 import { type ComparedConnection, type ComparisonRequest, hasTwoPrefixes, type Side } from './comparisonRequest';
 import { describeRows } from './describeRows';
 import { findLeaseChange } from './differenceList';
-import { type Differences, DifferenceTally, namespaceName, type Selection } from './selectDifferences';
+import { type Differences, DifferenceTally, namespaceName } from './selectDifferences';
 
 const input = inputOf({
   ...earlierStateFields(),
@@ -45,22 +44,20 @@ const input = inputOf({
 });
 
 /** What only a window can give. */
-interface WindowInput extends Pick<Selection, 'filter'> {
+interface WindowInput {
   /** Replaces `from`, `since`, `at` and `prefix`. Its right side is the source of the run. */
   readonly request?: ComparisonRequest;
   /** In a window, each connection has its own keys. By default, those of the right side are used for both. */
   readonly codecs?: Readonly<Record<Side, ComparedSource['codec']>>;
   /** The delimiter that the tree uses. */
   readonly delimiter?: string;
-  /** A result that is not compared again. The run only adds the changed fields that its rows lack. */
-  readonly earlier?: Differences;
 }
 
 export type DiffInput = ShapeType<typeof input> & WindowInput;
 
 type Sides = Readonly<Record<Side, Source>>;
 
-export const diffCapability: Capability<'keyspace', DiffInput, Differences, ComparisonButton> = {
+export const diffCapability: Capability<'keyspace', DiffInput, Differences> = {
   title: l10n.t('Compare'),
   description: l10n.t('Lists what was created, changed and deleted since a backup, an export, a revision or a time.'),
   needs: 'keyspace',
@@ -69,12 +66,6 @@ export const diffCapability: Capability<'keyspace', DiffInput, Differences, Comp
   input,
   run: async (source, given, context) => {
     const sides = { left: await openLeft(source, given, context), right: source };
-    if (given.earlier) {
-      // A restored cluster has different values at the same revisions.
-      const { left, right } = given.earlier.comparison;
-      const isSameHistory = left.generation === sides.left.generation && right.generation === source.generation;
-      return isSameHistory ? describeRows(given.earlier, sides, context) : given.earlier;
-    }
     const request = given.request ?? (await resolveRequest(sides, given, context));
     const differences = await compare(sides, request, given, context);
     noteGaps(differences.comparison, sides, context);
@@ -143,7 +134,7 @@ async function resolveSide(source: Source, at: string | undefined, context: RunC
 async function compare(
   { left, right }: Sides,
   request: ComparisonRequest,
-  { namespace, codecs, delimiter, all, filter, limit, skip }: DiffInput,
+  { namespace, codecs, delimiter, all, limit, skip }: DiffInput,
   context: RunContext,
 ): Promise<Differences> {
   const codec = {
@@ -154,7 +145,7 @@ async function compare(
     right: { source: right, codec: codecs?.right ?? codec },
   };
   const etcdPrefixes = await prefixesOfSources(left, right);
-  const tally = new DifferenceTally({ all, filter, limit, skip }, etcdPrefixes);
+  const tally = new DifferenceTally({ all, limit, skip }, etcdPrefixes);
   const [listed, isOtherCluster] = await Promise.all([
     listComparison(sides, request, context, {
       includes: key =>

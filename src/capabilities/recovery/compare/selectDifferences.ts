@@ -1,4 +1,4 @@
-/** Filters, counts and groups the differences of a comparison. Nothing here reads a source. */
+/** Counts and groups the differences of a comparison. Nothing here reads a source. */
 
 import { compareBytes, emptyBytes } from '#core/base/bytes';
 import { getOrCreate, groupBy } from '#core/base/collections';
@@ -12,16 +12,10 @@ import { defaultLimit, type Listed } from '../../listed';
 import type { Comparison } from './comparison';
 import type { ListedDifference } from './differenceList';
 
-export interface DifferenceFilter {
-  readonly name: string;
-  matches(difference: ListedDifference): boolean;
-}
-
 /** Which of the differences a report is about, and which of these it lists. */
 export interface Selection {
   /** True includes Events and Leases, which differ between any two states and would hide the rest. */
   readonly all?: boolean | undefined;
-  readonly filter?: DifferenceFilter | undefined;
   readonly limit?: number | undefined;
   readonly skip?: number | undefined;
 }
@@ -66,9 +60,6 @@ export class DifferenceTally {
   add(difference: ListedDifference): void {
     const { byNamespace, counts, rows } = this;
     const { limit = defaultLimit, skip = 0 } = this.selection;
-    if (!this.matches(difference)) {
-      return;
-    }
     if (this.isRoutine(difference)) {
       this.routine++;
       return;
@@ -90,7 +81,7 @@ export class DifferenceTally {
     return {
       comparison,
       selection,
-      keys: comparison.listed.filter(each => this.matches(each) && !this.isRoutine(each)),
+      keys: comparison.listed.filter(each => !this.isRoutine(each)),
       counts,
       namespaces: Array.from(this.byNamespace, ([name, own]) => ({ name, ...own }))
         .sort((a, b) => total(b) - total(a))
@@ -101,38 +92,9 @@ export class DifferenceTally {
     };
   }
 
-  private matches(difference: ListedDifference): boolean {
-    return this.selection.filter?.matches(difference) ?? true;
-  }
-
   private isRoutine({ key }: ListedDifference): boolean {
     return !this.selection.all && isShortLived(key, this.etcdPrefixes);
   }
-}
-
-/** Returns a different selection from the same comparison. Its new rows lack their changed fields. */
-export function selectDifferences({ comparison, writes }: Differences, selection: Selection): Differences {
-  const tally = new DifferenceTally(selection, comparison.etcdPrefixes);
-  for (const difference of comparison.listed) {
-    tally.add(difference);
-  }
-  return { ...tally.finish(comparison), writes };
-}
-
-/** Returns a selection of the differences that pass both its own filter and the given one. */
-export function addFilter(selection: Selection, added: DifferenceFilter): Selection {
-  const { filter } = selection;
-  if (!filter) {
-    return { ...selection, filter: added };
-  }
-  const matches = (difference: ListedDifference) => filter.matches(difference) && added.matches(difference);
-  return { ...selection, filter: { name: `${filter.name} · ${added.name}`, matches } };
-}
-
-/** Returns a filter that selects these keys, also from a later comparison. */
-export function filterOfKeys(name: string, keys: readonly ListedDifference[]): DifferenceFilter {
-  const names = new Set(keys.map(({ key }) => keyText(key)));
-  return { name, matches: ({ key }) => names.has(keyText(key)) };
 }
 
 /** Returns the namespace that an object is in, or the name of a Namespace itself. */
@@ -141,7 +103,8 @@ export function namespaceName(key: Uint8Array, etcdPrefixes: EtcdPrefixes): stri
   return described?.what === 'namespace' ? described.name : described?.namespace;
 }
 
-export interface Directory extends DifferenceFilter {
+export interface Directory {
+  readonly name: string;
   readonly counts: Counts;
 }
 
@@ -159,7 +122,7 @@ export function largestDirectories({ comparison, keys }: Differences): readonly 
     .filter(([name]) => name !== '')
     .sort(([, a], [, b]) => b.length - a.length)
     .slice(0, maxDirectories)
-    .map(([name, own]) => ({ name, counts: countKinds(own), matches: each => directoryName(each) === name }));
+    .map(([name, own]) => ({ name, counts: countKinds(own) }));
 }
 
 function countKinds(differences: readonly ListedDifference[]): Counts {

@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
+import { latin1FromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { prefixRange } from '#core/base/keyRange';
+import type { CallOptions } from '#core/base/keyValue';
 import type { EtcdReader } from '#core/etcd/etcdReader';
+import { HeldStates } from '#core/keyspace/heldStates';
 import { keyText } from '#core/keyspace/keyText';
-import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
 import { describeRegistryKey, type EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { mustStayAsWritten } from '#core/restoration/checkRestored';
 import {
@@ -18,13 +20,10 @@ import {
 import { findRestoreObstacles, type Obstacles } from '#core/restoration/restoreObstacles';
 import type { AppliedChange } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
-import { Generations } from '#core/writes/generations';
 import { revisionsOf } from '#core/writes/revisionList';
 import { hasApiServer } from '#core/writes/runningApiServers';
 import { settleChanges } from '#core/writes/settleChanges';
-import { valueToWrite } from '#core/writes/valueToWrite';
-import { changeWords, unreadText, withoutCompanions } from '#report/changeWords';
-import { namesOf, quoted } from '#report/keyInput';
+import { namesOf } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
 import { nameCommand } from '#report/nameCommand';
 import type { RunContext } from '../../capability';
@@ -37,21 +36,22 @@ import {
   questionOf,
   refusedChange,
 } from '../../clusterChange';
-import { describeWrite } from '../../describeWrite';
 import { writeOf } from '../../keys/applyPlan';
 import { outcomeSentences } from '../../keys/outcomeSentences';
 import type { KeyPlan } from '../../keys/plans/keyPlan';
 import { recoveryNoteOf } from '../../keys/recoveryNote';
 import { takenOverText, takeOver, withHeld } from '../../keys/runningProcesses';
 import { type ChangedCluster, withReason } from '../../keys/shared/changedCluster';
-import { bypassLine, connectionLine, maxListedKeys } from '../../keys/shared/changeLines';
+import { bypassLine, connectionLine } from '../../keys/shared/changeLines';
 import { corruptionLines, isFromOtherCluster } from '../../keys/shared/changeSource';
 import { withoutOwnerText } from '../../keys/shared/omittedObjects';
+import type { ChosenPart } from '../../keys/shared/planChoices';
 import { writesOfRestoration } from '../../keys/shared/plannedWrites';
 import { canUndo } from '../../keys/shared/undoableWrite';
 import { type GateOptions, gateChange, withWarnings } from '../../keys/writeGate';
 import { overreachOfKeys } from '../../prefixNeighbor';
 import type { Source } from '../../source';
+import { withHeldStates } from '../../source';
 import type { ComparisonRequest } from '../compare/comparisonRequest';
 import type { ListedDifference } from '../compare/differenceList';
 import {
@@ -102,8 +102,6 @@ interface Planned {
   readonly compared: ComparedKeys;
   readonly plan: KeyRestorePlan;
   readonly restoration: RestorationPlan;
-  /** The first keys, each with what changes in it. */
-  readonly names: readonly string[];
 }
 
 /**
@@ -145,12 +143,7 @@ export async function bulkRestoration(
       override,
     };
   }
-  // Overwritten keys come first, because the question lists only the first few keys.
-  const listed = [...plan.changed, ...plan.deleted].slice(0, maxListedKeys);
-  const names = await Promise.all(
-    listed.map(difference => listedText(cluster, source, difference, restoration, context)),
-  );
-  const planned = { cluster, source, compared, plan, restoration, names };
+  const planned = { cluster, source, compared, plan, restoration };
   const change = {
     ...(await prepareChange(planned, await findRestoreObstacles(from, to, restoration, { signal }))),
     override,
@@ -167,40 +160,8 @@ export async function bulkRestoration(
   return gateChange(cluster, { change, writes, origin, without }, { signal, skipValidation: compared.skipValidation });
 }
 
-/** Returns the name of a key, and what changes in it if it is overwritten. */
-async function listedText(
-  cluster: ChangedCluster,
-  source: Source,
-  { key, kind, isLeaseOnly, leftRevision: revision }: ListedDifference,
-  { uids }: Planned['restoration'],
-  context: RunContext,
-): Promise<string> {
-  if (kind !== 'changed') {
-    return quoted(key);
-  }
-  if (isLeaseOnly) {
-    return l10n.t('{0} (only its lease)', quoted(key));
-  }
-  const { reader, codec } = sidesOf(cluster, source).from;
-  const [current, former] = await Promise.all([
-    readKey(cluster.store, key),
-    readKeyAtRevision(reader, key, { revision }),
-  ]);
-  let words = unreadText();
-  if (current && typeof former === 'object') {
-    // The object keeps its uid, and its generation continues.
-    const value = await new Generations({ reader: cluster.store, codec }).continue(
-      { key, value: await valueToWrite(codec, former, { uids }) },
-      current.value,
-    );
-    const described = await describeWrite(key, current.value, value, cluster.store.etcdPrefixes, context);
-    words = changeWords({ ...described, change: withoutCompanions(described.change) });
-  }
-  return `${l10n.t('{0} (overwritten)', quoted(key))}: ${words}`;
-}
-
 async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgain = false): Promise<KeysRestoration> {
-  const { cluster, source, compared, plan, restoration, names } = planned;
+  const { cluster, source, compared, plan, restoration } = planned;
   const { deleted, changed } = plan;
   const wanted = [...changed, ...deleted];
   const isOther = await isFromOtherCluster(cluster, source);
@@ -224,24 +185,39 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
       ? l10n.t('Operators can replace the objects that cannot be decrypted, and set new passwords.')
       : neighbor;
   const omissions = [...corruption, ...compared.notes.flatMap(note => note || []), ...lostTexts(plan)];
-  const restoring = (confirmLabel: string, chosen: readonly ListedDifference[]): KeysRestoration => ({
-    effects: chosen.map(({ key, kind }) => ({ action: kind === 'changed' ? 'overwrite' : 'create', key })),
-    plan: keyPlanOf(planned, chosen, obstacles),
+  const count = numberText(wanted.length);
+  const one = deleted.length === 0 ? l10n.t('Overwrite 1 Key') : l10n.t('Restore 1 Key');
+  const several = deleted.length === 0 ? l10n.t('Overwrite {0} Keys', count) : l10n.t('Restore {0} Keys', count);
+  const conflicts = new Set(conflicting.map(keyText));
+  const free = wantedKeys.filter(key => !conflicts.has(keyText(key)));
+  const presets = presentItems([
+    free.length > 0 &&
+      free.length < wanted.length && { label: l10n.t('Without Conflicts'), keys: free, isDefault: true },
+    deleted.length > 0 &&
+      changed.length > 0 && { label: l10n.t('Only Deleted Keys'), keys: deleted.map(({ key }) => key) },
+  ]);
+  return {
+    choices: {
+      verb: l10n.t('Restore'),
+      presets,
+      narrow: (part, options) => partOfRestoration(cluster, source, { compared, part }, options),
+    },
+    effects: wanted.map(({ key, kind }) => ({ action: kind === 'changed' ? 'overwrite' : 'create', key })),
+    plan: keyPlanOf(planned, wanted, obstacles),
     omissions,
     isPartial: plan.held.length > 0,
     ...questionOf(cluster.configuration, {
-      question: l10n.t('Restore {0}?', keysText(chosen.length)),
-      confirmLabel,
+      question: l10n.t('Restore {0}?', keysText(wanted.length)),
+      confirmLabel: wanted.length === 1 ? one : several,
       lines,
-      list: { title: l10n.t('Keys to restore'), names, count: wanted.length },
       extent: {
-        existingKeys: chosen.filter(({ kind }) => kind === 'changed').length,
+        existingKeys: changed.length,
         isFromOtherCluster: isOther,
         isCorrupted: source.kind === 'snapshot' && corruption.length > 0,
         overreach,
       },
     }),
-    task: l10n.t('Restoring {0}', keysText(chosen.length)),
+    task: l10n.t('Restoring {0}', keysText(wanted.length)),
     apply: async context => {
       const { from, to } = sidesOf(cluster, source);
       // A volume can be deleted while the question is open.
@@ -251,32 +227,30 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
         return { level: 'warning', sentence, changedQuestion: await prepareChange(planned, now, true) };
       }
       const held = plan.held.map(({ key }) => key);
-      const outcome = withHeld(await restore(planned, chosen, now, context), held);
+      const outcome = withHeld(await restore(planned, wanted, now, context), held);
       return withWarnings(outcome, omissions);
     },
-  });
-  const conflicts = new Set(conflicting.map(keyText));
-  const free = wanted.filter(({ key }) => !conflicts.has(keyText(key)));
-  const count = numberText(wanted.length);
-  const one = deleted.length === 0 ? l10n.t('Overwrite 1 Key') : l10n.t('Restore 1 Key');
-  const several = deleted.length === 0 ? l10n.t('Overwrite {0} Keys', count) : l10n.t('Restore {0} Keys', count);
-  return {
-    ...restoring(wanted.length === 1 ? one : several, wanted),
-    alternatives: presentItems([
-      free.length > 0 &&
-        free.length < wanted.length &&
-        restoring(l10n.t('Restore Without Conflicts ({0})', numberText(free.length)), free),
-      deleted.length > 0 &&
-        changed.length > 0 &&
-        !isOther &&
-        restoring(l10n.t('Restore Only Deleted Keys ({0})', numberText(deleted.length)), deleted),
-    ]),
   };
 }
 
-function chosenParts({ parts }: RestorationPlan, chosen: readonly ListedDifference[]): RestorationPlan['parts'] {
-  const wanted = new Set(chosen.map(({ key }) => keyText(key)));
-  return parts.map(part => part.filter(({ key }) => wanted.has(keyText(key))));
+/** Returns the restoration of the keys and the fields that a person has chosen. */
+export async function partOfRestoration(
+  cluster: ChangedCluster,
+  source: Source,
+  { compared, part }: { readonly compared: ComparedKeys; readonly part: ChosenPart },
+  options: CallOptions,
+): Promise<KeysRestoration> {
+  const differences = compared.differences.filter(({ key }) => !part.omitted.has(latin1FromBytes(key)));
+  // A value with only some former fields is restored as if the source had always had it.
+  const held = new HeldStates(Number.POSITIVE_INFINITY);
+  for (const { key, right, leftRevision } of differences) {
+    const value = part.values.get(latin1FromBytes(key));
+    if (value && right) {
+      held.add({ ...right, key, value, modRevision: 1n }, leftRevision);
+    }
+  }
+  const chosen = withHeldStates(source, part.values.size > 0 ? held : undefined);
+  return bulkRestoration(cluster, chosen, { ...compared, differences }, options);
 }
 
 function keyPlanOf(
@@ -284,7 +258,7 @@ function keyPlanOf(
   chosen: readonly ListedDifference[],
   { bindings }: Obstacles,
 ): KeyPlan {
-  const bound = { ...restoration, parts: chosenParts(restoration, chosen), bindings };
+  const bound = { ...restoration, bindings };
   return {
     cluster,
     count: chosen.length,
@@ -346,7 +320,7 @@ async function restore(
 ): Promise<RestorationOutcome> {
   const { configuration } = cluster;
   const store = await writer(cluster);
-  const parts = chosenParts(restoration, chosen);
+  const { parts } = restoration;
   const keys = parts.flat().map(({ key, expectedModRevision: modRevision }) => ({ key, modRevision }));
   const task = l10n.t('Restoring {0}', keysText(chosen.length));
   const { applied, compacted, reason } = await runWithJournal(
@@ -356,7 +330,7 @@ async function restore(
       carryOutRestoration(
         sidesOf(cluster, source).from,
         store,
-        { ...restoration, parts, bindings },
+        { ...restoration, bindings },
         { signal, onProgress: done => progress?.(done / chosen.length) },
       ),
   );

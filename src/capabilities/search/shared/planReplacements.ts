@@ -1,4 +1,3 @@
-import { hexFromBytes } from '#core/base/bytes';
 import { yieldIfDue } from '#core/base/eventLoop';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions, KeyValue } from '#core/base/keyValue';
@@ -7,29 +6,14 @@ import { RawFilter } from '#core/inspection/rawFilter';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
-import type { CopyRewrite } from '#core/writes/moveKeys';
 import type { RewriteRequest } from '#core/writes/rewriteValues';
-import { type Excerpt, excerptsOf } from './excerpts';
 import { type ReplacedValue, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
 import type { KeyGroup, SkippedValues, SkipReason } from './skippedValues';
 
-/** The maximum number of keys to show before they are changed. */
-export const maxListed = 5000;
 /** The maximum number of keys to remember: about 3 MB. */
 const maxKeys = 20_000;
 
-/** A key whose value changes. */
-export interface PlannedValue {
-  readonly key: Uint8Array;
-  /** The number of places that change. */
-  readonly places: number;
-  /** The first of them. */
-  readonly excerpts: readonly Excerpt[];
-}
-
 export interface PlannedReplacements extends RewriteRequest {
-  /** The first {@link maxListed} keys. */
-  readonly values: readonly PlannedValue[];
   /** The size of all values before and after, in bytes. */
   readonly bytes: number;
   readonly kept: SkippedValues;
@@ -71,7 +55,6 @@ export async function planReplacements(
   const first = prefix ? prefixRange(prefix) : { key: wanted[0]?.key ?? Uint8Array.of(0) };
   const { revision } = await reader.range({ ...first, countOnly: true }, { signal });
   const options = { revision, sharesMemory: true, signal };
-  const values: PlannedValue[] = [];
   const keys: Pick<KeyValue, 'key' | 'modRevision'>[] = [];
   const kept = new Map<SkipReason | 'denied', KeyGroup>();
   let read = 0;
@@ -97,9 +80,6 @@ export async function planReplacements(
     if (keys.length < maxKeys) {
       keys.push({ key, modRevision: keyValue.modRevision });
     }
-    if (values.length < maxListed) {
-      values.push({ key, places: result.replacements.length, excerpts: excerptsOf(result) });
-    }
   };
   for await (const page of prefix ? keyPagesBelow(reader, prefix, options) : readKeyPages(reader, wanted, options)) {
     for (const keyValue of page) {
@@ -114,7 +94,7 @@ export async function planReplacements(
     read += page.length;
     onProgress?.(read);
   }
-  return { values, count, bytes, kept, keys, revision, ...(prefix && { prefix }) };
+  return { count, bytes, kept, keys, revision, ...(prefix && { prefix }) };
 }
 
 /**
@@ -128,81 +108,11 @@ export async function createReplacer(
   const replacer = valueReplacer(connectionId, changes, etcdPrefixes, messageTypeOf);
   const filters = changes.map(({ query }) => new RawFilter(query));
   return {
-    replace: async (keyValue, isWanted) => {
+    replace: async keyValue => {
       const mayMatch = filters.some(filter => filter.mayMatch(keyValue.value));
       // The text of a message also has the names of its type, but what it omits is only in the bytes.
-      const result = mayMatch || messageTypeOf?.(keyValue.key) ? await replacer.replace(keyValue, isWanted) : undefined;
+      const result = mayMatch || messageTypeOf?.(keyValue.key) ? await replacer.replace(keyValue) : undefined;
       return result === 'notText' && !mayMatch ? undefined : result;
     },
   };
-}
-
-/** The places that the user has left out: by the key in hexadecimal, their numbers, or `all`. */
-export type LeftOut = ReadonlyMap<string, 'all' | ReadonlySet<number>>;
-
-/** Returns a function that is false for the places of a key that the user has left out. */
-export function wantedIn(leftOut: LeftOut, key: Uint8Array): (place: number) => boolean {
-  const places = leftOut.get(hexFromBytes(key));
-  return place => places !== 'all' && !places?.has(place);
-}
-
-/** Returns what is left out of a value after the user has chosen one of its places, or has left it out. */
-export function chosenPlace(
-  left: 'all' | ReadonlySet<number> | undefined,
-  { place, places, isChosen }: { readonly place: number; readonly places: number; readonly isChosen: boolean },
-): 'all' | ReadonlySet<number> | undefined {
-  // Also the places that are not listed.
-  const others = new Set(left === 'all' ? Array(places).keys() : left);
-  if (isChosen) {
-    others.delete(place);
-  } else {
-    others.add(place);
-  }
-  if (others.size === places) {
-    return 'all';
-  }
-  return others.size > 0 ? others : undefined;
-}
-
-/**
- * Returns the function that changes the values of copies as the user has reviewed it. Values that have the text, but
- * were written since, are not copied: they could keep what the user wants to replace, such as the address of a
- * different environment.
- */
-export function reviewedCopies(
-  { revision }: Pick<PlannedReplacements, 'revision'>,
-  replacer: ValueReplacer,
-  leftOut: LeftOut,
-): CopyRewrite {
-  return async keyValue => {
-    const isReviewed = keyValue.modRevision <= revision;
-    const result = await replacer.replace(keyValue, isReviewed ? wantedIn(leftOut, keyValue.key) : undefined);
-    if (result !== undefined && !isReviewed) {
-      return 'unreviewed';
-    }
-    return typeof result === 'object' ? result.value : undefined;
-  };
-}
-
-/** Leaves out the keys whose values are valid only with all replacements, and adds them to those that are reported. */
-export async function withoutInvalid(
-  reader: KeyspaceReader,
-  { planned, replacer }: { readonly planned: PlannedReplacements; readonly replacer: ValueReplacer },
-  chosen: LeftOut,
-): Promise<{ readonly leftOut: LeftOut; readonly kept: PlannedReplacements['kept'] }> {
-  const partly = planned.keys.filter(({ key }) => typeof chosen.get(hexFromBytes(key)) === 'object');
-  const leftOut = new Map(chosen);
-  const invalid: Uint8Array[] = [];
-  for await (const page of readKeyPages(reader, partly, {})) {
-    for (const keyValue of page) {
-      const { key } = keyValue;
-      if ((await replacer.replace(keyValue, wantedIn(chosen, key))) === 'refused') {
-        leftOut.set(hexFromBytes(key), 'all');
-        invalid.push(key);
-      }
-    }
-  }
-  const { count = 0, first = [] } = planned.kept.get('refused') ?? {};
-  const refused = { count: count + invalid.length, first: [...first, ...invalid].slice(0, maxNamed) };
-  return { leftOut, kept: invalid.length > 0 ? new Map([...planned.kept, ['refused', refused]]) : planned.kept };
 }

@@ -56,14 +56,8 @@ export interface ReplacedValue {
 }
 
 export interface ValueReplacer {
-  /**
-   * Replaces all texts in a value. Returns undefined if the value has none of them.
-   * @param isWanted Returns false for the places, counted from 0, that the user has left out.
-   */
-  replace(
-    keyValue: Pick<KeyValue, 'key' | 'value'>,
-    isWanted?: (place: number) => boolean,
-  ): Promise<ReplacedValue | SkipReason | undefined>;
+  /** Replaces all texts in a value. Returns undefined if the value has none of them. */
+  replace(keyValue: Pick<KeyValue, 'key' | 'value'>): Promise<ReplacedValue | SkipReason | undefined>;
 }
 
 /** @throws {EtcdscopeError} `search.badPattern` with the first value. */
@@ -76,7 +70,7 @@ export function valueReplacer(
   const matchesIn = async (text: string) =>
     joined(await Promise.all(changes.map(({ query, replacement }) => replacementsInThread(text, query, replacement))));
   const context = { connectionId, etcdPrefixes, messageTypeOf, matchesIn };
-  return { replace: (keyValue, isWanted = () => true) => replaceInValue(context, keyValue, isWanted) };
+  return { replace: keyValue => replaceInValue(context, keyValue) };
 }
 
 interface ReplacerContext {
@@ -90,7 +84,6 @@ interface ReplacerContext {
 async function replaceInValue(
   { connectionId, etcdPrefixes, messageTypeOf, matchesIn }: ReplacerContext,
   keyValue: Pick<KeyValue, 'key' | 'value'>,
-  isWanted: (place: number) => boolean,
 ): Promise<ReplacedValue | SkipReason | undefined> {
   const { key, value } = keyValue;
   if (isEncryptedAtRest(value)) {
@@ -124,7 +117,7 @@ async function replaceInValue(
   if (isSecret(planned, decoded, etcdPrefixes) || changesPartOfSecret(planned, etcdPrefixes)) {
     return 'secret';
   }
-  return isEditable(message, mode) ? replaceMatches(planned, decoded, etcdPrefixes, isWanted) : 'refused';
+  return isEditable(message, mode) ? replaceMatches(planned, decoded, etcdPrefixes) : 'refused';
 }
 
 /**
@@ -177,12 +170,11 @@ function isEditable(message: MessageText | undefined, mode: EditMode | undefined
   return message ? message.lostField === undefined && !message.mayBePacked : mode !== undefined;
 }
 
-/** Makes the planned replacements that the user wants, except those in the name of an object. */
+/** Makes the planned replacements, except those in the name of an object. */
 async function replaceMatches(
   planned: PlannedText,
   decoded: DecodedValue,
   etcdPrefixes: EtcdPrefixes,
-  isWanted: (place: number) => boolean,
 ): Promise<ReplacedValue | SkipReason | undefined> {
   const { keyValue, text, form, replacements: matches } = planned;
   // The object keeps its name, and so must the copy that `kubectl apply` compares it with. Everything else changes in
@@ -193,18 +185,15 @@ async function replaceMatches(
     encodeReplaced({ ...planned, replacements }, decoded, etcdPrefixes);
   const all = await encode(found);
   const replacements = found.filter(each => !all.names.includes(each));
-  const wanted = replacements.filter((_, place) => isWanted(place));
-  if (wanted.length === 0) {
-    return replacements.length === 0 ? 'named' : undefined;
+  if (replacements.length === 0) {
+    return 'named';
   }
-  const encoded = wanted.length === found.length ? all.value : (await encode(wanted)).value;
+  const encoded = replacements.length === found.length ? all.value : (await encode(replacements)).value;
   if (!encoded) {
     return 'refused';
   }
   const keepsName = replacements.length < matches.length;
-  return haveSameContent(encoded, keyValue.value)
-    ? undefined
-    : { text, replacements: wanted, value: encoded, keepsName };
+  return haveSameContent(encoded, keyValue.value) ? undefined : { text, replacements, value: encoded, keepsName };
 }
 
 /**
@@ -279,7 +268,7 @@ async function encodeReplaced(
 }
 
 /** Returns the text with all replacements, and where they are in it. */
-export function replaceAll({ text, replacements }: Pick<ReplacedValue, 'text' | 'replacements'>) {
+function replaceAll({ text, replacements }: Pick<ReplacedValue, 'text' | 'replacements'>) {
   const parts: string[] = [];
   let end = 0;
   let length = 0;
