@@ -9,6 +9,7 @@ import { openPage } from '../ui/page';
 import { commandLines, folded, proseNodes, refreshButton } from '../ui/reportParts';
 import { drawDetails } from '../ui/writeDetails';
 import { actionLabels, createLines } from './lines';
+import { markLines } from './markLines';
 
 /** The position that the page keeps while its tab is hidden. The extension keeps the filter. */
 const layout = record({ generation: count, from: count });
@@ -69,6 +70,11 @@ const routine = element('button', {
   on: { click: () => changeFilter({ hasRoutine: !view?.filter.hasRoutine }) },
 });
 const newLines = element('button', { class: 'chip', hidden: true, on: { click: () => lines.scrollToTop() } });
+const revertMarked = button({
+  label: '',
+  isPrimary: true,
+  onClick: () => host.post('press', { id: 'revertMarked' }),
+});
 const toolbarLabel = { 'aria-label': l10n.t('Filters') };
 const toolbar = element(
   'div',
@@ -77,6 +83,7 @@ const toolbar = element(
   deleted,
   routine,
   newLines,
+  revertMarked,
 );
 
 const lines = createLines({
@@ -102,6 +109,12 @@ const guide = element('div', { class: 'guide' });
 const footer = element('footer');
 const spoken = announcement();
 details.hidden = true;
+revertMarked.hidden = true;
+markLines(
+  lines.element,
+  () => selected?.id ?? 0,
+  request => host.post('mark', request),
+);
 
 document
   .getElementById('root')
@@ -145,6 +158,8 @@ function show(next: HistoryView): void {
   setPressed(routine, filter.hasRoutine);
   routine.hidden = next.routine === 0 && !filter.hasRoutine;
   setText(routine, filter.hasRoutine ? l10n.t('Routine shown') : l10n.t('Routine hidden: {0}', next.routine));
+  revertMarked.hidden = next.marked === 0;
+  setText(revertMarked, next.marked === 1 ? l10n.t('Revert 1 Line…') : l10n.t('Revert {0} Lines…', next.marked));
   draw(headingButtons, next.headingButtons, () => next.headingButtons.map(drawHeadingButton));
   draw(summary, [headline, detail, warnings], () =>
     presentItems([

@@ -1,3 +1,4 @@
+import { presentItems } from '#core/base/collections';
 import type { HistoryRow, LineAction, LineContext } from '#protocol/history';
 import { element, icon, setText } from '../ui/element';
 import type { Column, Grid, GridOptions } from '../ui/grid';
@@ -69,7 +70,9 @@ export function createLines({ act, isOneKey, hasDates, ...listeners }: LinesOpti
       isOffered: ({ actions }) => actions.includes(action),
       onClick: ({ id }) => act(id, action),
     })),
-    appearanceOf: ({ isInFold, isRoutine }) => `${isInFold ? 'is-in-fold' : ''} ${isRoutine ? 'is-routine' : ''}`,
+    appearanceOf: ({ isInFold, isRoutine, isMarked }) =>
+      presentItems([isInFold && 'is-in-fold', isRoutine && 'is-routine', isMarked && 'is-marked']).join(' '),
+    isSelected: ({ isMarked }) => isMarked || undefined,
     menuOf: row => (row.event ? menuContext(row) : undefined),
     ...listeners,
     onOpen: ({ id, actions: [first] }) => first && act(id, first),

@@ -37,6 +37,7 @@ const heading = createTableHeading({
 document.getElementById('root')?.append(heading.element, problem.element);
 document.addEventListener('keydown', takeShortcut, { capture: true });
 window.addEventListener('focus', () => requestAnimationFrame(focusRows));
+window.addEventListener('resize', showHiddenColumns);
 window.addEventListener('blur', () => {
   typesAheadUntil = 0;
 });
@@ -53,6 +54,11 @@ function show(frame: TableFrame): void {
     focusRows();
   }
   grid.show(frame);
+  showHiddenColumns();
+}
+
+function showHiddenColumns(): void {
+  heading.showHiddenColumns(grid?.listHiddenColumns() ?? []);
 }
 
 /** Gives the rows the focus if the page has it, and none of its controls. */

@@ -94,6 +94,15 @@ export class TableGrid {
     this.grid.showActive(list.active);
   }
 
+  /** Returns the names of the columns that do not fit, without those that are only shown in a wide page. */
+  listHiddenColumns(): readonly string[] {
+    const { columns, sort } = this.frame;
+    const tracks = fitColumns(columns, window.innerWidth, this.digitWidth, sort?.column);
+    return columns
+      .filter(({ length, isWide }, index) => length > 0 && !isWide && !tracks[index])
+      .map(({ name }) => name);
+  }
+
   focus(): void {
     this.grid.focus();
   }

@@ -17,6 +17,8 @@ export interface TableHeadingOptions {
 export interface TableHeading {
   readonly element: HTMLElement;
   show(view: TableHeadingView, selectedCount: number): void;
+  /** Names the columns for which the page has no room. */
+  showHiddenColumns(names: readonly string[]): void;
   /** Shows a filter that the extension already has. */
   showFilter(text: string): void;
   focusFilter(): void;
@@ -77,6 +79,7 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
     }),
   }));
   const selected = element('span', { class: 'selected-count muted' });
+  const hiddenColumns = element('span', { class: 'muted', hidden: true });
   const noticeText = element('span');
   const retry = element('button', { class: 'retry', on: { click: () => options.run('retry') } });
   const notice = element('p', { class: 'notice', hidden: true }, icon(icons.information), noticeText, retry);
@@ -85,7 +88,7 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
     { class: 'heading' },
     element('h1', {}, back, connection, kind.button, namespace.button),
     element('div', { class: 'tools' }, field, columns.button, asList, asDirectories),
-    element('p', { class: 'counts number' }, selected, count, ...problems.map(({ button }) => button)),
+    element('p', { class: 'counts number' }, selected, hiddenColumns, count, ...problems.map(({ button }) => button)),
   );
 
   return {
@@ -109,6 +112,10 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
       notice.hidden = view.notice === '';
       setText(noticeText, view.notice);
       showText(retry, view.retryLabel);
+    },
+    showHiddenColumns(names) {
+      hiddenColumns.title = l10n.t('The tab is too narrow for: {0}', names.join(', '));
+      showText(hiddenColumns, names.length > 0 ? l10n.t('Hidden columns: {0}', names.length) : undefined);
     },
     showFilter(text) {
       sentFilter = text;

@@ -47,7 +47,7 @@ export interface RowOptions<Row, Id extends string> {
   /** The context of a row's context menu; undefined if it has none. */
   readonly menuOf?: (row: Row) => string | undefined;
   /** For a list whose owner keeps a selection of several rows. By default, the active row is the selected one. */
-  readonly isSelected?: (row: Row) => boolean;
+  readonly isSelected?: (row: Row) => boolean | undefined;
   /** Called when the pointer presses a row, instead of making that row the active one. */
   readonly onPress?: (row: Row, event: MouseEvent) => void;
   /** Called for the Enter key and for a double click. */

@@ -69,7 +69,7 @@ function drawField({ path, what, before, after }: FieldView): HTMLElement {
     'li',
     { class: `field field-${what}` },
     element('span', { class: 'field-sign', text: sign, title: label }),
-    element('span', { class: 'field-path ellipsis', text: path, title: path }),
+    element('span', { class: 'field-path', text: path, title: path }),
     element(
       'span',
       { class: 'field-values' },

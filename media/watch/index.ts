@@ -234,7 +234,7 @@ function showDetails(id: number, next: DetailsView | undefined): void {
     events.focus();
   };
   const actions = ['compare', 'compareWithNow', 'open', 'reveal', 'copyKey', next?.isPinned ? 'unpin' : 'pin'] as const;
-  const dangerous = isWritable ? offer('delete') : undefined;
+  const dangerous = isWritable ? offer(selected?.event?.change === 'deleted' ? 'restore' : 'delete') : undefined;
   const parts = next ? drawDetails(next, { buttons: actions.map(offer), dangerous, close }) : [];
   details.replaceChildren(...parts);
 }

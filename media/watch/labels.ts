@@ -15,6 +15,7 @@ export const actionLabels: Readonly<Record<KeyAction, string>> = {
   reveal: l10n.t('Reveal'),
   copyKey: l10n.t('Copy Key'),
   delete: l10n.t('Delete…'),
+  restore: l10n.t('Restore…'),
   pin: l10n.t('Pin'),
   unpin: l10n.t('Unpin'),
 };

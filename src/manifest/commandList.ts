@@ -22,7 +22,6 @@ import {
   keyspace,
   member,
   not,
-  replacements,
   search,
   watchedEvent,
 } from './menuPlaces';
@@ -308,6 +307,12 @@ export const commandList = {
     palette: [hasConnections],
     keybinding: { key: 'ctrl+z', mac: 'cmd+z', args: 'focused', when: keyspace.hasFocus },
   },
+  saveTogether: {
+    title: 'Save Together…',
+    icon: 'save-all',
+    palette: [hasConnections],
+    menus: [editorTitle('1_open@0', isKeyDocument, isOfCluster), editorTab('2_files@0', isKeyDocument, isOfCluster)],
+  },
   openAs: {
     title: 'Open As…',
     palette: [isKeyDocument],
@@ -413,18 +418,6 @@ export const commandList = {
     icon: 'replace-all',
     palette: [context.hasSearch, context.canReplace],
     menus: [search.title('navigation@0', context.canReplace)],
-  },
-  applyReplacements: {
-    title: 'Apply Replacements…',
-    icon: 'check',
-    palette: [context.hasReplacements],
-    menus: [replacements.title('navigation@1')],
-  },
-  discardReplacements: {
-    title: 'Discard Replacements',
-    icon: 'discard',
-    palette: [context.hasReplacements],
-    menus: [replacements.title('navigation@2')],
   },
   dismissResult: {
     title: 'Dismiss',
@@ -565,7 +558,7 @@ export const commandList = {
   restoreFrom: {
     title: 'Restore…',
     palette: false,
-    menus: [keyspace.row('3_edit@2', is('key', 'prefix'), is('former'))],
+    menus: [keyspace.row('3_edit@2', is('key', 'prefix'), is('former')), keyspace.row('3_edit@2', is('gone'), one)],
   },
   planRestore: { title: 'Restore Plan…', menus: [keyspace.row('4_audit@3', is('connection snapshot'))] },
   rebuildSnapshot: { title: 'Rebuild Snapshot…', menus: [keyspace.row('4_audit@5', is('connection snapshot'))] },
@@ -647,7 +640,6 @@ export const commandList = {
   },
   showOverview: {
     title: 'Open Overview',
-    category: 'etcdscope',
     icon: 'home',
     menus: [
       keyspace.row('inline@5', is('connected'), is('live')),

@@ -25,10 +25,10 @@ const entries = (Object.entries(commandList) as [CommandName, CommandEntry][])
 
 /** The parts of `contributes` in package.json that are generated. */
 export const contributions = {
-  commands: entries.map(({ name, command, icon, capability, category = 'etcd' }) => ({
+  commands: entries.map(({ name, command, icon, capability }) => ({
     command,
     title: `%command.${name}%`,
-    category,
+    category: 'etcd',
     ...(icon && { icon: `$(${icon})` }),
     // VS Code ignores this field. Activation reads it here, so that it does not have to load the list.
     ...(capability && { capability }),

@@ -14,9 +14,6 @@ export const keyScheme = 'etcd';
  */
 export const kubernetesSource = 'Kubernetes';
 
-/** Scheme of the read-only documents that show what replacements in values change. */
-export const replacementScheme = 'etcd-replacement';
-
 /** Scheme of the read-only documents that show a value byte by byte. */
 export const rawBytesScheme = 'etcd-raw';
 
@@ -37,7 +34,6 @@ export const agentTools = ['connections', 'read', 'find', 'changes', 'check', 'p
 export const views = {
   keyspace: 'etcdscope.keyspace',
   search: 'etcdscope.search',
-  replacements: 'etcdscope.replacements',
 } as const;
 
 /** Types of webview panels, which VS Code restores after a reload. */
@@ -48,6 +44,9 @@ export const panels = {
   table: 'etcdscope.table',
   watch: 'etcdscope.watch',
 } as const;
+
+/** The type of the page Review Changes. VS Code does not restore it, because its plan is only in memory. */
+export const reviewPanel = 'etcdscope.review';
 
 export const contextKeys = {
   /**
@@ -70,7 +69,6 @@ export const contextKeys = {
   hasSearch: 'etcdscope.hasSearch',
   isSearching: 'etcdscope.isSearching',
   canReplace: 'etcdscope.canReplace',
-  hasReplacements: 'etcdscope.hasReplacements',
 } as const;
 
 export type ContextKey = (typeof contextKeys)[keyof typeof contextKeys];

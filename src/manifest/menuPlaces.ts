@@ -5,8 +5,6 @@ import { type ContextKey, panels, views } from './ids';
 
 export interface CommandEntry {
   readonly title: string;
-  /** What precedes the title in the Command Palette; by default `etcd`. */
-  readonly category?: string;
   /** The name of one of VS Code's icons. */
   readonly icon?: string;
   /**
@@ -88,7 +86,6 @@ function placeInPage(panel: string, section: string, ...always: readonly string[
 
 export const keyspace = placesOf(views.keyspace);
 export const search = placesOf(views.search);
-export const replacements = placesOf(views.replacements);
 export const editorTitle = placeIn('editor/title');
 export const editorTab = placeIn('editor/title/context');
 export const explorer = placeIn('explorer/context');

@@ -41,6 +41,8 @@ export interface HistoryRow extends RowView {
   /** True if the line is shown because the line that it is folded into is open. */
   readonly isInFold?: boolean;
   readonly isRoutine?: boolean;
+  /** True if it is one of several selected lines. */
+  readonly isMarked?: boolean;
 }
 
 /** A button of the page. The page sends back its id. */
@@ -73,6 +75,8 @@ export interface HistoryView extends ListSummary {
   /** The number of routine writes or keys that match the text of the filter. */
   readonly routine: number;
   readonly isReading: boolean;
+  /** The number of selected lines that `press` with the id `revertMarked` reverts. */
+  readonly marked: number;
   /** The buttons beside the heading. */
   readonly headingButtons: readonly PageButton[];
 }
@@ -103,6 +107,8 @@ export const history = contract({
       taken: nothing,
       filter,
       act: record({ id: count, action: oneOf(...lineActions) }),
+      /** Selects several lines. `from` is the line that was active before. */
+      mark: record({ id: count, from: count, mode: oneOf('toggle', 'range', 'none') }),
       press: record({ id: text(600) }),
       copy: record({ text: text(10_000) }),
     },

@@ -152,7 +152,17 @@ export interface DetailsView {
 }
 
 /** The actions for the key of an event, the same as in the tree. */
-const keyActions = ['compare', 'compareWithNow', 'open', 'reveal', 'copyKey', 'delete', 'pin', 'unpin'] as const;
+const keyActions = [
+  'compare',
+  'compareWithNow',
+  'open',
+  'reveal',
+  'copyKey',
+  'delete',
+  'restore',
+  'pin',
+  'unpin',
+] as const;
 export type KeyAction = (typeof keyActions)[number];
 
 /**

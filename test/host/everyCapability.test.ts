@@ -9,7 +9,7 @@ import type { AnyCapability, Sources } from '#capabilities/capability';
 import { optionName } from '#capabilities/commandText';
 import { type CapabilityName, capabilities, capabilityNames } from '#capabilities/index';
 import { defaultLimit } from '#capabilities/listed';
-import { bytesFromText, emptyBytes } from '#core/base/bytes';
+import { bytesFromText } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import { openSnapshot } from '#core/snapshot/openSnapshot';
 import { commandList } from '#manifest/commandList';
@@ -35,8 +35,6 @@ interface Question {
   readonly target?: object;
   /** The labels or descriptions that are chosen in its lists. */
   readonly picks?: readonly string[];
-  /** What is entered in its input box. */
-  readonly typed?: string;
   /**
    * What differs between two answers about a live cluster: the `numbers` that it measures, or also its `rows`. Those of
    * a history depend on the times of writes, which only a window has observed.
@@ -71,14 +69,7 @@ const listQuestions = ({
   why: { input: { key: deployment }, target: { key: bytesFromText(deployment) }, varies: 'rows' },
   history: { input: { key: deployment }, varies: 'rows' },
   blame: { input: { key: deployment }, varies: 'rows' },
-  diff: {
-    // A tab lists more rows than a page has.
-    input: { since: earlierRevision, limit: 2 * copies },
-    command: 'compareWith',
-    target: { prefix: emptyBytes },
-    picks: ['its own history'],
-    typed: earlierRevision,
-  },
+  diff: { input: { since: earlierRevision } },
   // A window remembers its last analysis.
   space: { extraSection: 'What Has Changed' },
   audit: { extraSection: 'Objects' },
@@ -97,6 +88,8 @@ const listQuestions = ({
 /** What VS Code shows in a separate view, in an editor or in a file, instead of a report. */
 const withoutReport: readonly CapabilityName[] = [
   'members',
+  // sameAnswers.test.ts compares its rows.
+  'diff',
   // integration/browse/liveTable.test.ts compares its table.
   'get',
   'list',
@@ -392,7 +385,7 @@ async function askAgent(
 async function askWindow(
   name: CapabilityName,
   { title }: AnyCapability,
-  { command = findCommand(title), target, picks = [], typed }: Question,
+  { command = findCommand(title), target, picks = [] }: Question,
   subject: Subject,
 ): Promise<string | undefined> {
   if (withoutReport.includes(name)) {
@@ -402,7 +395,7 @@ async function askWindow(
     pick: async (items: readonly vscode.QuickPickItem[]) =>
       items.find(({ label, description = '' }) => picks.includes(label) || picks.includes(description)) ??
       assert.fail(items.map(({ label }) => label).join(', ')),
-    input: async () => typed,
+    input: async () => undefined,
   });
   const id = commands[command ?? assert.fail(`No command has the title ${title}.`)];
   await vscode.commands.executeCommand(id, subject.target ?? { connectionId: subject.connectionId, ...target });

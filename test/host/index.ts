@@ -5,6 +5,7 @@ import { takeCoverage } from 'node:v8';
 import Mocha from 'mocha';
 import CountingReporter from '#test/support/countingReporter';
 import { outputMark } from '#test/support/outputMark';
+import { answerReviewsAsDialogs } from './reviewPages';
 import { noteShownParts } from './shownParts';
 
 /**
@@ -16,6 +17,7 @@ export async function run(): Promise<void> {
     Mocha.reporters.Base.consoleLog = printMarked;
   }
   noteShownParts();
+  answerReviewsAsDialogs();
   try {
     const failures = await runSuites();
     if (failures > 0) {

@@ -17,9 +17,10 @@ import { ownedObjects } from '#test/support/ownedObjects';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { snapshotEntry } from '#vscode/backups/snapshotEntry';
+import { showComparison } from './reviewPages';
 import { answering, collectIn, scriptDialogs, skipIfPackaged } from './scriptedDialogs';
 import { showDeleted, untilHistory } from './shownHistory';
-import { showComparison, waitForViewText } from './shownParts';
+import { waitForViewText } from './shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
@@ -227,9 +228,13 @@ describe('a window and a terminal', function () {
     await cluster.put(key, Buffer.from(value).toString().replace('00000000-', '11111111-'));
     await cluster.put(`${prefix}changed`, '2');
     scriptDialogs({ input: async () => prefix });
-    const { verdict } = await showComparison({ connectionId: await openFile(path), prefix: bytesFromText(prefix) });
-    assert.match(`${verdict.sentence} ${verdict.detail}`, /^1 changed .* new uids: 1 key/);
-    const { counts, restored } = await jsonInTerminal('diff', path, '--prefix', prefix);
+    const page = await showComparison({ connectionId: await openFile(path), prefix: bytesFromText(prefix) });
+    assert.match(`${page.view.headline} ${page.lines}`, /^1 changed .* new uids: 1 key/s);
+    const { counts, restored, keys } = await jsonInTerminal('diff', path, '--prefix', prefix);
+    assert.deepEqual(
+      page.rows.map(row => row.key),
+      keys.map((row: { key: string }) => row.key),
+    );
     assert.deepEqual([counts, restored], [{ created: 0, changed: 1, deleted: 0 }, 1]);
   });
 

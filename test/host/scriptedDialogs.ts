@@ -44,6 +44,13 @@ export function collectIn(texts: string[]): (text: string) => Promise<undefined>
   return async text => void texts.push(text);
 }
 
+const unscripted = { showWarningMessage: vscode.window.showWarningMessage };
+
+/** Returns true while a script answers a kind of dialog. */
+export function isScripted(name: 'showWarningMessage'): boolean {
+  return vscode.window[name] !== unscripted[name];
+}
+
 /** Like {@link scriptDialogs}, for any function of `vscode.window`. */
 export function replaceInWindow(functions: { [Name in keyof typeof vscode.window]?: Answer | undefined }): () => void {
   const replacements = Object.entries(functions).filter(([, replacement]) => replacement !== undefined);

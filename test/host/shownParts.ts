@@ -6,12 +6,9 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
-import { commands } from '#manifest/commands';
 import type { MessageToPanel } from '#protocol/messages';
 import type { AnyReport, ListPage, ListRow } from '#report/reportView';
 import { assertSome, eventually } from '#test/support/eventually';
-import { acceptUntilEnd } from './connections/quickInput';
-import { replaceInWindow, scriptDialogs } from './scriptedDialogs';
 
 const shownItems = new Set<vscode.StatusBarItem>();
 const views = new Map<string, { view: vscode.TreeView<unknown>; provider: vscode.TreeDataProvider<unknown> }>();
@@ -72,15 +69,30 @@ function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
       return listen(listener);
     },
   });
+  for (const listener of pageListeners) {
+    listener(panel, exchangeWith(page));
+  }
   return panel;
+}
+
+const pageListeners: ((panel: vscode.WebviewPanel, page: ReturnType<typeof visiblePage>) => void)[] = [];
+
+export function onNewPage(listener: (typeof pageListeners)[number]): void {
+  pageListeners.push(listener);
 }
 
 /** Returns functions that exchange messages with the extension, as the page of the visible tab does. */
 export function visiblePage() {
-  const [, { send, received }] = [...pages].findLast(([panel]) => panel.visible) ?? assert.fail('No tab is visible.');
+  const [, page] = [...pages].findLast(([panel]) => panel.visible) ?? assert.fail('No tab is visible.');
+  return exchangeWith(page);
+}
+
+function exchangeWith(page: NonNullable<ReturnType<typeof pages.get>>) {
+  const { received } = page;
+  const send = (message: unknown) => page.send?.(message);
   return {
-    post: (name: string, data?: unknown) => send?.({ type: 'event', name, data }),
-    navigate: (page: string) => send?.({ type: 'navigate', page }),
+    post: (name: string, data?: unknown) => send({ type: 'event', name, data }),
+    navigate: (page: string) => send({ type: 'navigate', page }),
     lastEvent: (name: string): unknown => {
       const message = received.get(name);
       return message?.type === 'event' ? message.data : undefined;
@@ -88,7 +100,7 @@ export function visiblePage() {
     /** Rejects with the message of a failure. */
     request: async (name: string, params: unknown): Promise<unknown> => {
       const id = randomUUID();
-      send?.({ type: 'request', id, name, params });
+      send({ type: 'request', id, name, params });
       await eventually(`the answer to ${name}`, () => received.has(id));
       const answer = received.get(id);
       if (answer?.type === 'failure') {
@@ -144,47 +156,6 @@ export async function reportAfter(label: string | RegExp): Promise<AnyReport> {
   const { page, view: before } = await pressButton(label);
   await eventually(`a new report after ${label}`, () => page.view !== before);
   return page.view as AnyReport;
-}
-
-/** Enters a text as the filter of the visible report. */
-export async function reportAfterFilter(value: string): Promise<AnyReport> {
-  const { createQuickPick } = vscode.window;
-  const created = new Promise<vscode.QuickPick<vscode.QuickPickItem>>(resolve => {
-    const endScript = replaceInWindow({
-      createQuickPick: () => {
-        endScript();
-        const pick = createQuickPick();
-        resolve(pick);
-        return pick;
-      },
-    });
-  });
-  const filtered = reportAfter('Filter…');
-  (await created).value = value;
-  await acceptUntilEnd(filtered);
-  return filtered;
-}
-
-/** Presses a button that opens a list of actions, and picks one. Returns the labels of all. */
-export async function chooseAction(button: string, action: string): Promise<readonly string[]> {
-  const offered = new Promise<readonly string[]>(resolve => {
-    const endScript = scriptDialogs({
-      pick: async (items: readonly vscode.QuickPickItem[]) => {
-        endScript();
-        resolve(items.map(({ label }) => label));
-        return items.find(({ label }) => label === action);
-      },
-    });
-  });
-  await pressButton(button);
-  return offered;
-}
-
-/** Runs Compare With…, and waits until its page shows the result. */
-export async function showComparison(target: object): Promise<AnyReport> {
-  const view = await vscode.commands.executeCommand<AnyReport>(commands.compareWith, target);
-  await eventually('the comparison', () => shownReport()?.takenAt === view.takenAt);
-  return view;
 }
 
 export function statusBarTexts(): readonly string[] {

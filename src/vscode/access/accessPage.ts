@@ -26,7 +26,8 @@ import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
 import { capabilityPage } from '../shared/panels/capabilityPage';
 import { runInWindow } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
-import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
+import { confirmAndApply } from '../shared/writes/confirmAndApply';
+import { clusterToChange } from '../shared/writes/confirmChange';
 
 /** Shows users, roles and permissions, with the buttons that change them. */
 export function accessPage(services: Services) {

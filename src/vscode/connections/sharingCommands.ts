@@ -12,7 +12,7 @@ import { showInformationMessage, showInputBox, showQuickPick, showWarningMessage
 import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { saveText } from '../shared/dialogs/saveText';
 import { showPreview } from '../shared/dialogs/showPreview';
-import { confirmed } from '../shared/writes/confirmChange';
+import { askInDialog } from '../shared/writes/confirmChange';
 import { chosenConnection } from './connectionCommands';
 import type { ConnectionFeatureServices } from './connectionServices';
 import { importQuestion } from './importQuestion';
@@ -55,11 +55,14 @@ export async function importConnections({ connectionSettings }: ConnectionFeatur
     void showInformationMessage([question.question, ...reasons].join(' '));
     return;
   }
-  const preview = async () => {
+  const show = l10n.t('Show Changes');
+  let answer = await askInDialog(question, {}, [show]);
+  if (answer === show) {
     await showPreview(connectionsFileText(plan.added), title);
-    return question.question;
-  };
-  if (!(await confirmed(question, { preview }))) {
+    // A dialog would cover the editor.
+    answer = await showInformationMessage(question.question, question.confirmLabel);
+  }
+  if (answer !== question.confirmLabel) {
     return;
   }
   if (JSON.stringify(planNow()) !== JSON.stringify(plan)) {

@@ -20,14 +20,14 @@ import { pickKey } from '../shared/keyPicker/keyPicker';
 import { Batcher } from '../shared/panels/batcher';
 import { pageTitle } from '../shared/panels/pageList';
 import { Panel } from '../shared/panels/panel';
+import { RepeatedTask } from '../shared/panels/repeatedTask';
 import type { Services } from '../shared/services';
 import { isKeyTarget } from '../shared/targets/keyTarget';
-import { type DeletedKeysList, deletedLists, type HistoryList } from '../shared/writeLists/historyList';
+import { type DeletedKeysList, deletedLists, type HistoryList, type ListLine } from '../shared/writeLists/historyList';
 import { newLineId, noteRow } from '../shared/writeLists/historyRows';
 import type { ListOwner } from '../shared/writeLists/listOwner';
 import { scopeText } from '../shared/writeLists/rowNames';
 import { stateView } from '../shared/writeLists/stateView';
-import { RepeatedTask } from './repeatedTask';
 import { savedHistory } from './savedHistory';
 import { ShownLines } from './shownLines';
 import { TimelineList } from './timelineList';
@@ -151,11 +151,22 @@ export class HistoryPage extends DisposableOwner {
           taken: () => this.batches.taken(),
           filter: filter => void this.attempt('Filtering', () => this.changeFilter(filter)),
           act: ({ id, action }) => void this.act(id, action),
+          mark: request => {
+            this.shown.mark(request, line => this.canRevert(line));
+            this.batches.ask();
+          },
           press: ({ id }) => void this.attempt(id, () => this.press(id)),
           copy: ({ text }) => void vscode.env.clipboard.writeText(text),
         },
       },
     });
+  }
+
+  private canRevert(line: ListLine): boolean {
+    const { list } = this;
+    const isOfFile = this.services.connections.find(this.connectionId)?.configuration.file !== undefined;
+    const { actions } = list.draw(line);
+    return list.revert !== undefined && !isOfFile && (actions.includes('revert') || actions.includes('restore'));
   }
 
   private get name(): string {
@@ -346,6 +357,7 @@ export class HistoryPage extends DisposableOwner {
       filter,
       routine,
       isReading: this.needsLines,
+      marked: this.shown.marked.length,
       headingButtons: this.listHeadingButtons(),
     };
   }
@@ -367,6 +379,8 @@ export class HistoryPage extends DisposableOwner {
     this.mayRead = true;
     if (id === 'tryAgain') {
       this.failure = undefined;
+    } else if (id === 'revertMarked' && this.shown.marked.length > 0) {
+      await list.revert?.(this.shown.marked);
     } else if (id === 'allKeys') {
       await this.show({ prefix: emptyBytes }, this.filter.isDeleted);
     } else if (id === 'chooseKey' && configuration) {

@@ -1,4 +1,5 @@
-import type { HistoryRow } from '#protocol/history';
+import type { EventData } from '#protocol/contract';
+import type { HistoryRow, history } from '#protocol/history';
 import { maxRows, type RowsView } from '#protocol/watch';
 import type { HistoryList, ListLine } from '../shared/writeLists/historyList';
 
@@ -31,6 +32,7 @@ export class ShownLines {
   private first = firstNumber;
   private lines: readonly ShownLine[] = [];
   private readonly openIds = new Set<number>();
+  private readonly markedIds = new Set<number>();
   /** The line that was just unfolded keeps its place. The message that selects it can arrive later. */
   private toggledId: number | undefined;
 
@@ -47,6 +49,33 @@ export class ShownLines {
     return this.lines.find(({ line }) => line.id === id)?.line;
   }
 
+  /** The selected lines that are still listed. */
+  get marked(): readonly ListLine[] {
+    return this.markedIds.size === 0
+      ? []
+      : this.lines.map(({ line }) => line).filter(({ id }) => this.markedIds.has(id));
+  }
+
+  /**
+   * Selects several lines, as Ctrl and Shift do in any list.
+   * @param canMark Returns false for a line that cannot be reverted.
+   */
+  mark({ id, from, mode }: EventData<(typeof history)['toHost'], 'mark'>, canMark: (line: ListLine) => boolean): void {
+    const { markedIds } = this;
+    const lines = this.lines.map(({ line }) => line);
+    const ends = [id, from].map(each => lines.findIndex(line => line.id === each)).filter(index => index >= 0);
+    if (mode === 'none') {
+      markedIds.clear();
+    } else if (mode === 'range' || !markedIds.delete(id)) {
+      // The first line of a selection is the one that was active.
+      const pair = lines.filter(line => line.id === id || (markedIds.size === 0 && line.id === from));
+      const added = mode === 'range' ? lines.slice(Math.min(...ends), Math.max(...ends) + 1) : pair;
+      for (const line of added.filter(canMark)) {
+        markedIds.add(line.id);
+      }
+    }
+  }
+
   toggle(id: number): void {
     this.toggledId = id;
     if (!this.openIds.delete(id)) {
@@ -61,6 +90,7 @@ export class ShownLines {
     this.lines = [];
     this.selectedId = undefined;
     this.openIds.clear();
+    this.markedIds.clear();
     this.viewport = { ...this.viewport, isAtTop: true };
   }
 
@@ -82,7 +112,13 @@ export class ShownLines {
     const { generation, first, lines } = this;
     const rows = this.slice().map(({ line, isInFold }): HistoryRow => {
       const { folded, ...row } = list.draw(line);
-      return { ...row, isInFold, ...(folded && { fold: { count: folded, isOpen: this.openIds.has(line.id) } }) };
+      const isMarked = this.markedIds.has(line.id);
+      return {
+        ...row,
+        isInFold,
+        isMarked,
+        ...(folded && { fold: { count: folded, isOpen: this.openIds.has(line.id) } }),
+      };
     });
     const end = first + lines.length + Number(last !== undefined);
     return {

@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import {
   beginningTexts,
   classifyWrite,
+  groupText,
   type HistoryLine,
   lineSummary,
   type RecordedLine,
@@ -13,13 +14,11 @@ import {
   rowSummary,
   rowWriter,
   spanOf,
-  transactionText,
   type WriteTimeline,
 } from '#capabilities/history/index';
-import { keyQuery } from '#capabilities/search/shared/keyQuery';
+import { createWordFilter } from '#capabilities/search/shared/wordFilter';
 import { timeSpanText } from '#capabilities/timeSpanTexts';
 import { getOrCreate, presentItems } from '#core/base/collections';
-import { keyText } from '#core/keyspace/keyText';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import type { HistoryFilter } from '#protocol/history';
 import type { EventView } from '#protocol/watch';
@@ -42,16 +41,15 @@ export interface MissedRevisions {
 }
 
 const ids = new WeakMap<object, number>();
-/** The line of a transaction and that of its first write have the same row. */
-const transactionIds = new WeakMap<object, number>();
+/** The line of a group and that of its first write have the same row. */
+const groupIds = new WeakMap<object, number>();
 /** Notes have no actions, so they can share their ids with those of other pages. */
 const noteIds = [newLineId(), newLineId(), newLineId(), newLineId()] as const;
 
-/** The maximum number of bytes of a key that a filter searches. */
-const maxSearched = 4096;
-
 export function writeLine(line: HistoryLine): TimelineLine {
-  return { kind: 'write', id: getOrCreate(line.isTransaction ? transactionIds : ids, line.row, newLineId), ...line };
+  // A series grows at both ends, and must keep its id to stay unfolded.
+  const row = line.fields === undefined ? line.row : (line.folded.find(each => groupIds.has(each)) ?? line.row);
+  return { kind: 'write', id: getOrCreate(line.isGroup ? groupIds : ids, row, newLineId), ...line };
 }
 
 /**
@@ -63,10 +61,10 @@ export function listLines(
   missed: readonly MissedRevisions[],
   { text, hasRoutine }: HistoryFilter,
 ): ListedLines<TimelineLine> {
-  const matches = createMatcher(text, timeline.source.etcdPrefixes);
+  const matches = createWordFilter(text, timeline.source.etcdPrefixes);
   const isMatch = (row: RevisionRow) => matches(row.key, () => describeForFilter(row));
   const matching = timeline.lines.flatMap((line): readonly HistoryLine[] => {
-    if (line.isTransaction ? line.folded.every(isMatch) : isMatch(line.row)) {
+    if (line.isGroup ? line.folded.every(isMatch) : isMatch(line.row)) {
       return [line];
     }
     return line.folded.filter(isMatch).map(row => ({ row, folded: [], isRoutine: line.isRoutine }));
@@ -111,31 +109,16 @@ function describeForFilter(row: RevisionRow): string {
   return `${rowWriter(row)} ${summary}`;
 }
 
-/** Returns a test that requires each word in the key or in the texts of a line, or an object as kubectl names it. */
-function createMatcher(text: string, etcdPrefixes: EtcdPrefixes): (key: Uint8Array, describe: () => string) => boolean {
-  const words = text.toLowerCase().split(/\s+/).filter(Boolean);
-  if (words.length === 0) {
-    return () => true;
-  }
-  const query = keyQuery(text.trim(), etcdPrefixes);
-  return (key, describe) => {
-    const all = `${keyText(key.subarray(0, maxSearched))} ${describe()}`.toLowerCase();
-    return words.every(word => all.includes(word)) || ((query.isForKubectl || query.hasWildcard) && query.matches(key));
-  };
-}
-
 const changeKinds = { created: 'created', changed: 'updated', deleted: 'deleted' } as const;
 
 /** @param isAnnotated False while the time of the write can still be found. */
 export function drawWrite(line: HistoryLine, etcdPrefixes: EtcdPrefixes, isAnnotated: boolean): EventView {
-  const { row, isTransaction } = line;
+  const { row, isGroup } = line;
   const { modRevision, isLikely = false } = row.written;
   const span = spanOf(row);
   const isExact = (recordedTime(row) ?? row.arrivedAt) !== undefined;
   return {
-    ...(isTransaction
-      ? { resource: '', namespace: '', name: transactionText(line) }
-      : nameOfKey(row.key, etcdPrefixes)),
+    ...(isGroup ? { resource: '', namespace: '', name: groupText(line) } : nameOfKey(row.key, etcdPrefixes)),
     revision: revisionText(modRevision, isLikely),
     change: changeKinds[classifyWrite(row)],
     words: lineSummary(line),

@@ -2,13 +2,13 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '#capabilities/errorAbout';
 import {
+  groupText,
   type HistoryLine,
   historyCapability,
   lineSummary,
   type RevisionRow,
   restoreNotes,
   spanOf,
-  transactionText,
   type WriteTimeline,
 } from '#capabilities/history/index';
 import { type HistoryScope, isSameScope, rangeOfScope } from '#capabilities/history/shared/historyScope';
@@ -52,7 +52,7 @@ import {
   type TimelineLine,
   writeLine,
 } from './timelineLines';
-import { actOnKey, actOnWrite, isDeletion, listActions } from './writeActions';
+import { actOnKey, actOnWrite, isDeletion, listActions, revertRows } from './writeActions';
 
 /** The maximum number of gaps that are marked. Older ones are joined. */
 const maxGaps = 100;
@@ -201,14 +201,14 @@ export class TimelineList extends DisposableOwner implements HistoryList<Timelin
       const note = l10n.t('The write was compacted, so it cannot be compared or reverted.');
       return { ...keyAndFields(key, undefined), facts: [], summary: `${summary}. ${note}` };
     }
-    const { row, isTransaction } = line;
-    const { change, origin } = (!isTransaction && (await this.timeline?.describeFully(row, maxDetailFields))) || {};
+    const { row, isGroup } = line;
+    const { change, origin } = (!isGroup && (await this.timeline?.describeFully(row, maxDetailFields))) || {};
     const shown = keyAndFields(row.key, change);
     const isUnrecorded = origin && origin.kind !== 'writer' && origin.kind !== 'thisWindow' && !row.user;
     const reason = isUnrecorded && change?.what === 'fields' ? unrecordedReason(change.fields) : '';
     return {
       ...shown,
-      ...(isTransaction && { key: transactionText(line) }),
+      ...(isGroup && { key: groupText(line) }),
       facts: this.listFacts(line),
       summary: [shown.fields.length === 0 || row.message ? lineSummary(line) : reason, ...restoreNotes([row])].join(
         '. ',
@@ -226,12 +226,23 @@ export class TimelineList extends DisposableOwner implements HistoryList<Timelin
       const { what } = describeRegistryKey(line.row.key, source?.etcdPrefixes) ?? {};
       // A controller creates the results of any other deletion again.
       const hasContent = (what === 'namespace' || what === 'definition') && !('key' in this.scope);
-      if (action === 'restore' && (line.isTransaction || (hasContent && isDeletion(line.row)))) {
-        await this.restoreGroup((line.isTransaction ? line.folded : [line.row]).map(({ key }) => key));
+      if (action === 'restore' && (line.isGroup || (hasContent && isDeletion(line.row)))) {
+        await this.restoreGroup((line.isGroup ? line.folded : [line.row]).map(({ key }) => key));
+      } else if (action === 'revert' && line.isGroup) {
+        await this.revert([line]);
       } else {
         await actOnWrite(services, line.row, action);
       }
     }
+  }
+
+  async revert(lines: readonly TimelineLine[]): Promise<void> {
+    const { services, connectionId } = this.owner;
+    const { source, scope = this.scope } = this.timeline ?? {};
+    requireGeneration(services.connections, connectionId, source?.generation);
+    const writes = lines.filter(line => line.kind === 'write');
+    const rows = writes.flatMap(({ row, folded, isGroup }) => (isGroup ? folded : row));
+    await revertRows(services, connectionId, 'key' in scope ? scope.key : scope.prefix, rows);
   }
 
   summarize(): ListSummary {
@@ -324,7 +335,7 @@ export class TimelineList extends DisposableOwner implements HistoryList<Timelin
     return typeof found !== 'object';
   }
 
-  private listFacts({ row, folded, isTransaction }: HistoryLine): DetailsView['facts'] {
+  private listFacts({ row, folded, isGroup }: HistoryLine): DetailsView['facts'] {
     const { modRevision, isLikely = false, lease } = row.written;
     const { size, origin } = row.details ?? {};
     const span = spanOf(row);
@@ -332,11 +343,11 @@ export class TimelineList extends DisposableOwner implements HistoryList<Timelin
     return presentItems([
       { name: l10n.t('revision'), value: revisionText(modRevision, isLikely) },
       span && { name: l10n.t('time'), value: localSpanText(span) },
-      ...(isTransaction ? [] : writerFacts(origin)),
+      ...(isGroup ? [] : writerFacts(origin)),
       row.user && { name: l10n.t('audit log'), value: userWords(row.user) },
-      !isTransaction && size !== undefined && { name: l10n.t('value'), value: bytesText(size) },
-      !isTransaction && lease !== 0n && { name: l10n.t('lease'), value: formatLeaseId(lease) },
-      !isTransaction && folded.length > 0 && { name: l10n.t('related writes'), value: numberText(folded.length) },
+      !isGroup && size !== undefined && { name: l10n.t('value'), value: bytesText(size) },
+      !isGroup && lease !== 0n && { name: l10n.t('lease'), value: formatLeaseId(lease) },
+      !isGroup && folded.length > 0 && { name: l10n.t('related writes'), value: numberText(folded.length) },
       file && { name: l10n.t('from'), value: shortened(file.configuration.name) },
     ]);
   }

@@ -2,6 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { ChangeControl } from '#capabilities/clusterChange';
 import { errorAbout } from '#capabilities/errorAbout';
 import {
   classifyWrite,
@@ -11,10 +12,13 @@ import {
   type SourcedRevision,
 } from '#capabilities/history/index';
 import { keyDeletion } from '#capabilities/keys/shared/deletionChanges';
+import { revertedWrites } from '#capabilities/keys/shared/plans';
 import { revertWrite } from '#capabilities/keys/shared/revertWrite';
+import { latin1FromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { readKey, readKeyAtRevision } from '#core/keyspace/readKey';
 import type { TimelineWrite } from '#core/why/changeTimeline';
+import { listRevisions } from '#core/writes/revisionList';
 import { commands } from '#manifest/commands';
 import type { LineAction } from '#protocol/history';
 import { quoted } from '#report/keyInput';
@@ -22,7 +26,8 @@ import { numberText } from '#report/messageText';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { heldValues } from '../shared/values/heldValues';
-import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
+import { confirmAndApply, planAndApply } from '../shared/writes/confirmAndApply';
+import { clusterToChange } from '../shared/writes/confirmChange';
 import { untilUnchanged } from '../shared/writes/keyChanges';
 import { besidePage, compareWrite } from './historyCommands';
 
@@ -37,13 +42,15 @@ export interface ActionLimits {
 }
 
 /** Returns the actions of a line, the most usual one first. */
-export function listActions({ row, folded, isTransaction }: HistoryLine, limits: ActionLimits): readonly LineAction[] {
+export function listActions({ row, folded, isGroup }: HistoryLine, limits: ActionLimits): readonly LineAction[] {
   const action = classifyWrite(row);
   // The value of a file is restored to a cluster that the user chooses.
   const canRestore = limits.isFile || !limits.isReadOnly;
   const browse = action === 'deleted' ? 'browseBefore' : 'browse';
-  if (isTransaction) {
-    return presentItems(['toggle', canRestore && folded.every(isDeletion) && 'restore', browse] as const);
+  if (isGroup) {
+    const isRestored = folded.every(isDeletion);
+    const canRevertAll = !isRestored && !limits.isFile && !limits.isReadOnly;
+    return presentItems(['toggle', canRestore && isRestored && 'restore', canRevertAll && 'revert', browse] as const);
   }
   const hasValue = action !== 'deleted' && !row.written.isValueMissing;
   const canRevert = !limits.isFile && !limits.isReadOnly && (action === 'created' || (hasValue && row.previous));
@@ -95,6 +102,22 @@ export async function actOnWrite(services: Services, row: RevisionRow, action: L
     default:
       return actOnKey({ connectionId: subjectId, key }, action);
   }
+}
+
+/** Reverts several writes of a cluster as one plan. Later changes to other fields stay. */
+export async function revertRows(
+  services: Services,
+  connectionId: string,
+  prefix: Uint8Array,
+  rows: readonly RevisionRow[],
+): Promise<void> {
+  const nameWrite = (key: Uint8Array, revision: bigint) => `${revision} ${latin1FromBytes(key)}`;
+  const chosen = new Set(rows.map(({ key, written }) => nameWrite(key, written.modRevision)));
+  const revisions = listRevisions(rows.map(({ written }) => written.modRevision));
+  const includes = (key: Uint8Array, revision: bigint) => chosen.has(nameWrite(key, revision));
+  const cluster = await clusterToChange(services, connectionId);
+  const plan = (control: ChangeControl) => revertedWrites(cluster, cluster, { revisions, prefix, includes }, control);
+  await planAndApply(services, cluster, { title: l10n.t('Reading writes'), plan });
 }
 
 /** Runs an action that needs only the key. */

@@ -1,17 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { keyCopies } from '#capabilities/keys/index';
 import { prefixRange } from '#core/base/keyRange';
-import { readerAtRevision } from '#core/keyspace/keyspaceReader';
 import { connectedSource, shownSource } from '../shared/connections/connectedSource';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import type { Services } from '../shared/services';
 import type { CopyTarget } from '../shared/targets/copyTarget';
 import { isKeyTarget } from '../shared/targets/keyTarget';
 import { readerOfRows } from '../shared/targets/selectedRows';
+import { askSeconds } from '../shared/writes/askSeconds';
 import { offeringRetry } from './tryAgain';
-import { askSeconds, writeKeys } from './writeKeys';
+import { writeKeys } from './writeKeys';
 
-/** Copies keys to a connection, after one question that shows what changes there. */
+/** Copies keys to a connection, after a review of what changes there. */
 export function copyKeys(services: Services, target: CopyTarget): Promise<void> {
   const nothing = (cluster: string) => l10n.t('Nothing was copied: {0} did not answer.', cluster);
   return offeringRetry(services, nothing, () => readAndCopy(services, target));
@@ -19,7 +19,7 @@ export function copyKeys(services: Services, target: CopyTarget): Promise<void> 
 
 async function readAndCopy(services: Services, target: CopyTarget): Promise<void> {
   const { connections } = services;
-  const { rows, revision, to, mapping, notes = [] } = target;
+  const { rows, to, mapping } = target;
   const [first] = rows;
   const source = first && connections.find(first.connectionId);
   // Fails before anything is read.
@@ -27,14 +27,11 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
   if (!source) {
     return;
   }
-  const reader =
-    revision === undefined
-      ? (await shownSource(connections, first.connectionId)).reader
-      : readerAtRevision(await connections.reader(first.connectionId), revision);
+  const { reader } = await shownSource(connections, first.connectionId);
   const selected = rows.every(isKeyTarget)
     ? { reader, selection: { keys: rows.map(({ key }) => key) } }
     : withPrefixes(readerOfRows(reader, rows));
-  const copied = { source: await connectedSource(connections, first.connectionId), mapping, notes, ...selected };
+  const copied = { source: await connectedSource(connections, first.connectionId), mapping, ...selected };
   await writeKeys(services, to, (cluster, options) => keyCopies(cluster, copied, { ...options, askSeconds }));
 }
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { refusedChange } from '#capabilities/clusterChange';
+import { type ChangeControl, refusedChange } from '#capabilities/clusterChange';
 import { errorAbout } from '#capabilities/errorAbout';
 import { plannedDeletion, tooManyText } from '#capabilities/keys/shared/deletionChanges';
 import { maxUndoBytes } from '#capabilities/keys/shared/undoableWrite';
@@ -8,16 +8,17 @@ import { latin1FromBytes } from '#core/base/bytes';
 import type { ChangePlan } from '#core/writes/changePlan';
 import { planDeletion } from '#core/writes/planDeletion';
 import { commands } from '#manifest/commands';
-import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { isKeyTarget } from '../shared/targets/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow, readerOfRows } from '../shared/targets/selectedRows';
-import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
+import { planAndApply } from '../shared/writes/confirmAndApply';
+import { clusterToChange } from '../shared/writes/confirmChange';
 
 /** The maximum number of keys to delete from several rows. They are deleted one by one, unlike those of a directory. */
 const maxKeys = 10_000;
 
-/** Deletes the keys of all selected rows, after one question. Keys that are written after the question stay. */
+/** Deletes the keys of all selected rows, after a review. Keys that are written after they were read stay. */
 export async function deleteManyKeys(services: Services, row: unknown, selected: unknown): Promise<void> {
   const rows = keyRowsOf(row, selected);
   const [only] = rows;
@@ -38,14 +39,11 @@ export async function deleteManyKeys(services: Services, row: unknown, selected:
     // Fails before anything is read.
     const cluster = await clusterToChange(services, connectionId, rows.map(rangeOfRow), 'any');
     const { reader, prefixes } = readerOfRows(cluster.store, rows);
-    const plan = await withCancellableProgress(l10n.t('Reading keys'), (_report, signal) =>
-      planDeletion(reader, prefixes, { maxKeys, maxValueBytes: maxUndoBytes }, { signal }),
-    );
-    await confirmAndApply(
-      services,
-      cluster,
-      plan ? await plannedDeletion(cluster, omitCreatedAgain(plan, rows)) : refusedChange(tooManyText(maxKeys)),
-    );
+    const plan = async ({ signal }: ChangeControl) => {
+      const found = await planDeletion(reader, prefixes, { maxKeys, maxValueBytes: maxUndoBytes }, { signal });
+      return found ? plannedDeletion(cluster, omitCreatedAgain(found, rows)) : refusedChange(tooManyText(maxKeys));
+    };
+    await planAndApply(services, cluster, { title: l10n.t('Reading keys'), plan });
   } catch (error) {
     throw errorAbout(error, only);
   }

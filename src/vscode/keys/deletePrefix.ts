@@ -10,7 +10,8 @@ import { showInputBox, showWarningMessage } from '../shared/dialogs/dialogs';
 import { validatePrefix } from '../shared/dialogs/validatePrefix';
 import type { Services } from '../shared/services';
 import { isPrefixTarget, type PrefixTarget } from '../shared/targets/keyTarget';
-import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
+import { confirmAndApply } from '../shared/writes/confirmAndApply';
+import { clusterToChange } from '../shared/writes/confirmChange';
 
 /**
  * Deletes all keys with the prefix of a row, or with one that the user enters, after showing how many and which ones.
@@ -56,7 +57,11 @@ async function askAndDelete(
       services.keyChanges.fire({ connectionId, ...range, calledOn, isByOtherClient: true });
     }
     try {
-      await confirmAndApply(services, cluster, change, { calledOn });
+      await confirmAndApply(services, cluster, change, {
+        calledOn,
+        isSimple: true,
+        planAgain: () => prefixDeletion(cluster, prefix),
+      });
       return;
     } catch (error) {
       throwUnless(error, 'key.conflict');

@@ -1,9 +1,12 @@
 /** Lets the editors of keys follow their new names. VS Code does so only for files that it renames itself. */
+
 import * as vscode from 'vscode';
-import { concatBytes, startsWithBytes } from '#core/base/bytes';
+import type { MoveOutcome } from '#capabilities/keys/shared/keyMoves';
+import { concatBytes, hexFromBytes, startsWithBytes } from '#core/base/bytes';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import { commands } from '#manifest/commands';
 import { keyScheme } from '#manifest/ids';
+import type { Services } from '../shared/services';
 import { targetFromUri } from '../shared/targets/keyUri';
 
 interface KeyEditor {
@@ -17,15 +20,21 @@ interface KeyEditor {
 const maxEditors = 20;
 
 /** Runs a move, and opens the documents of its keys again where they were, because they close with the old names. */
-export async function followKeys<Report extends { readonly moved?: number } | undefined>(
+export async function followKeys<Report extends Pick<MoveOutcome, 'moved' | 'undo'> | undefined>(
+  { keyChanges }: Services,
   connectionId: string,
   request: MoveRequest,
   move: () => Promise<Report>,
 ): Promise<Report> {
   const editors = request.isCopy ? [] : editorsOf(connectionId, request);
   const report = await move();
-  if (report?.moved) {
-    await openAgain(connectionId, request, editors);
+  if (report?.moved && !request.isCopy) {
+    keyChanges.fire({ connectionId, key: request.to, move: request });
+    // The user can have left out some of the keys.
+    const { movedKeys } = report.undo?.move?.report ?? {};
+    const isMoved = ({ key }: KeyEditor) =>
+      !movedKeys || movedKeys.get(hexFromBytes(concatBytes(request.to, key.subarray(request.from.length))));
+    await openAgain(connectionId, request, editors.filter(isMoved));
   }
   return report;
 }

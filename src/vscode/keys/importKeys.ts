@@ -13,8 +13,9 @@ import { chooseWritableConnection, connectionOfRow } from '../shared/dialogs/cho
 import { showWarningMessage } from '../shared/dialogs/dialogs';
 import { showFileDialog } from '../shared/dialogs/fileDialog';
 import type { Services } from '../shared/services';
+import { askSeconds } from '../shared/writes/askSeconds';
 import { offeringRetry } from './tryAgain';
-import { askSeconds, writeKeys } from './writeKeys';
+import { writeKeys } from './writeKeys';
 
 /** Writes the keys of a file, after showing what that changes. Deletes nothing. */
 export async function importKeys(services: Services, row: unknown): Promise<void> {

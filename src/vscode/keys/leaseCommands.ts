@@ -14,7 +14,9 @@ import { durationText } from '#report/messageText';
 import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
 import { validatePrefix } from '../shared/dialogs/validatePrefix';
 import type { Services } from '../shared/services';
-import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
+import { findTimeProblem } from '../shared/writes/askSeconds';
+import { confirmAndApply } from '../shared/writes/confirmAndApply';
+import { clusterToChange } from '../shared/writes/confirmChange';
 import { existingKey, keyToChange } from './givenKey';
 
 /** A key of a cluster that can be changed, in its current state. */
@@ -77,11 +79,6 @@ export function setTimeToLive(services: Services, row: unknown): Promise<void> {
     const change = leaseChange(cluster, current, seconds === undefined ? 'none' : { seconds });
     await confirmAndApply(services, cluster, change, { skipsDialog: !kubernetesLine([key], cluster.etcdPrefixes) });
   });
-}
-
-/** Returns what is wrong with a time to live while the user types it. */
-export function findTimeProblem(text: string): string | undefined {
-  return parseTimeToLive(text) === undefined ? l10n.t('Enter a time such as 30s, 10m or 2h.') : undefined;
 }
 
 export function attachToLease(services: Services, row: unknown): Promise<void> {

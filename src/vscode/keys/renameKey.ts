@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { ChangeControl } from '#capabilities/clusterChange';
 import { errorAbout } from '#capabilities/errorAbout';
 import { kubernetesLine } from '#capabilities/keys/shared/changeLines';
 import type { ChangedCopies } from '#capabilities/keys/shared/keyMoves';
@@ -17,14 +18,15 @@ import { commands } from '#manifest/commands';
 import { keyFromInput, quoted } from '#report/keyInput';
 import { shortened } from '#report/messageText';
 import { etcdPrefixesOf } from '../shared/connections/connection';
-import { showInformationMessage, showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
+import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
 import { isPrefixTarget } from '../shared/targets/keyTarget';
 import { rangeOfRow } from '../shared/targets/selectedRows';
-import { clusterToChange, confirmAndApply, requireSameCluster } from '../shared/writes/confirmChange';
+import { planAndApply } from '../shared/writes/confirmAndApply';
+import { clusterToChange, requireSameCluster } from '../shared/writes/confirmChange';
 import { isAllSaved } from '../shared/writes/unsavedKey';
-import { duplicateDirectory } from './duplicateDirectory';
+import { askChangedCopies } from './changedCopies';
 import { followKeys } from './followEditors';
 import { existingKey, keyToChange } from './givenKey';
 import { keyNameValidation, type NameProblem, nameError } from './keyNameInput';
@@ -82,12 +84,11 @@ async function move(
     // A single key can be renamed without a question, because it can be undone. Dragging can happen by accident.
     const mustAsk = isPrefix || isProduction || given !== undefined;
     const options = { mustAsk, preserveFocus: row === undefined };
-    if (isCopy && isPrefix && !kubernetesLine([from], etcdPrefixesOf(services.connections, connectionId))) {
-      await duplicateDirectory(services, connectionId, request, changed =>
-        askAndMove(services, connectionId, request, { ...options, changed }),
-      );
-    } else {
-      await askAndMove(services, connectionId, request, options);
+    const canReplace = isCopy && isPrefix && !kubernetesLine([from], cluster.etcdPrefixes);
+    const copies = canReplace ? await askChangedCopies(services, connectionId, request) : {};
+    if (copies) {
+      await requireSameCluster(services.connections, cluster);
+      await askAndMove(services, connectionId, request, { ...options, ...copies });
     }
   } catch (error) {
     throw errorAbout(error, target);
@@ -100,33 +101,32 @@ export interface MoveSettings {
   readonly changed?: ChangedCopies;
 }
 
-/**
- * Carries out a request whose names were checked, and shows the new keys in the tree. Returns false if nothing was
- * tried.
- */
+/** Carries out a request whose names were checked, and shows the new keys in the tree. */
 export async function askAndMove(
   services: Services,
   connectionId: string,
   request: MoveRequest,
   { mustAsk, preserveFocus, changed }: MoveSettings,
-): Promise<boolean> {
+): Promise<void> {
   const { from, to, isPrefix, isCopy } = request;
-  if (!isCopy && !isAllSaved(connectionId, [isPrefix ? prefixRange(from) : { key: from }])) {
-    return false;
+  const canApply = () => isCopy || isAllSaved(connectionId, [isPrefix ? prefixRange(from) : { key: from }]);
+  if (!canApply()) {
+    return;
   }
   services.selection.choose?.(connectionId);
   const cluster = await clusterToChange(services, connectionId);
-  const change = await withCancellableProgress(l10n.t('Looking for names that are taken'), (_report, signal) =>
-    keyMove(cluster, request, { changed, signal }),
-  );
-  const outcome = await followKeys(connectionId, request, () =>
-    confirmAndApply(services, cluster, change, { skipsDialog: !mustAsk }),
+  const title = l10n.t('Looking for names that are taken');
+  const plan = ({ signal }: ChangeControl) => keyMove(cluster, request, { changed, signal });
+  const outcome = await followKeys(services, connectionId, request, () =>
+    planAndApply(services, cluster, { title, plan }, { skipsDialog: !mustAsk, canApply }),
   );
   if (outcome?.moved) {
     const renamed = isPrefix ? { connectionId, prefix: to } : { connectionId, key: to };
-    await vscode.commands.executeCommand(commands.revealInTree, renamed, { preserveFocus, isLate: true });
+    await vscode.commands.executeCommand(commands.revealInTree, renamed, {
+      preserveFocus: preserveFocus || isPrefix,
+      isLate: true,
+    });
   }
-  return outcome !== undefined;
 }
 
 async function askName(

@@ -4,7 +4,7 @@ import type { Lines } from '#capabilities/clusterChange';
 import { type UndoOutcome, undoChange } from '#capabilities/keys/index';
 import type { ClusterSource } from '#capabilities/source';
 import { isObjectKey } from '#capabilities/values/shared/documentFormat';
-import { presentItems } from '#core/base/collections';
+import { isRecord, presentItems } from '#core/base/collections';
 import { hasCode, throwIfUnexpected } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import { readKeyAtRevision } from '#core/keyspace/readKey';
@@ -29,8 +29,13 @@ import { followKeys } from './followEditors';
  * Undoes the write whose message offered it, or the last one. The latter can be long ago, so the user sees which one it
  * is before anything is written. The key binding of the etcd view passes `focused`: then it is the last one of the
  * connection whose row has the focus.
+ * @param options With `isQuiet` if the caller shows a good outcome itself.
  */
-export async function undoLastChange(services: Services, given: unknown): Promise<void> {
+export async function undoLastChange(
+  services: Services,
+  given: unknown,
+  options?: unknown,
+): Promise<UndoOutcome | undefined> {
   const { atRest, connections, log } = services;
   const recentWrites = await services.recentWrites();
   const isLast = given === undefined || given === 'focused';
@@ -42,20 +47,20 @@ export async function undoLastChange(services: Services, given: unknown): Promis
         chosen.sentence,
       ),
     );
-    return;
+    return undefined;
   }
   const write = recentWrites.take(chosen);
   if (!write) {
     if (!isLast) {
       void showInformationMessage(l10n.t('Undo has already run for this change.'));
     }
-    return;
+    return undefined;
   }
   const { connectionId, range } = write;
   const configuration = connections.find(connectionId)?.configuration;
   if (!configuration) {
     void showInformationMessage(l10n.t('The last change cannot be undone: its connection was removed.'));
-    return;
+    return undefined;
   }
   const places = write.applied?.map(({ change: { key } }) => ({ key })) ?? [range];
   const connect = () => connectToWritten(services, write);
@@ -68,7 +73,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   if (!start) {
     // It can still be undone.
     recentWrites.add(write);
-    return;
+    return undefined;
   }
   const outcome = await runUndo(services, write, change.task, start);
   if (outcome.level !== 'good') {
@@ -77,7 +82,11 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   if (outcome.logLine) {
     log.info(outcome.logLine);
   }
-  await reportUndo(services, write, outcome);
+  void services.journal().then(journal => journal.did(connectionId, outcome.sentence));
+  if (outcome.level !== 'good' || !isRecord(options) || options.isQuiet !== true) {
+    await reportUndo(services, write, outcome);
+  }
+  return outcome;
 }
 
 /** Connecting shows whether this is still the cluster that was written to. */
@@ -106,7 +115,7 @@ async function runUndo(
       return await undo();
     }
     const back = { ...move.request, from: move.request.to, to: move.request.from };
-    return await followKeys(connectionId, back, undo);
+    return await followKeys(services, connectionId, back, undo);
   } catch (error) {
     if (!hasCode(error, 'cluster.replaced', 'revision.compacted')) {
       // It can be tried again: keys that are already restored are left alone.
@@ -150,7 +159,6 @@ async function reportUndo(
   const { connectionId } = write;
   const show = level === 'good' ? showInformationMessage : showWarningMessage;
   const reason = result.reason && errorSentence(result.reason, connections);
-  void services.journal().then(journal => journal.did(connectionId, sentence));
   const key = result.conflicts === 1 && !result.gone ? result.firstConflict : undefined;
   const isObject = key !== undefined && isObjectKey(key, etcdPrefixesOf(connections, connectionId));
   const advice = isObject ? await conflictAdvice(services, write, key) : [];

@@ -26,7 +26,8 @@ import { writeChosenFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { confirmedFiles } from '../shared/values/confirmedFiles';
-import { clusterToChange, confirmAndApply, confirmed, requireSameCluster } from '../shared/writes/confirmChange';
+import { confirmAndApply } from '../shared/writes/confirmAndApply';
+import { clusterToChange, confirmed, requireSameCluster } from '../shared/writes/confirmChange';
 import { existingKey, givenKey } from './givenKey';
 
 /** Milliseconds. */

@@ -1,7 +1,7 @@
 /** What `register.ts` loads on first use. */
 
 export { compareSelected } from './compare/compareSelected';
-export { comparisonPage } from './compare/comparisonPage';
+export { ComparisonPages } from './compare/comparisonPages';
 export { DeletedList } from './deleted/deletedList';
 export { openLog } from './deleted/openLog';
 export { restoreFrom, restoreRevision } from './restore/formerKeys';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '#core/base/disposable';
 import { registerCommands } from '../shared/commandRegistry';
-import { registerReport } from '../shared/panels/registerTabs';
+import { registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
 import { deletedLists } from '../shared/writeLists/historyList';
 
@@ -17,6 +17,8 @@ export function register(services: Services): Disposable {
     registerCommands(services, recoveryCommands, async (name, target, selected) =>
       (await load())[name](services, target, selected),
     ),
-    registerReport(services, 'compareWith', 'comparison', async () => (await load()).comparisonPage(services)),
+    registerTabs(services, 'comparison', async () => new (await load()).ComparisonPages(services), {
+      compareWith: (pages, target) => pages.run(target),
+    }),
   );
 }

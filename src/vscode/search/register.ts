@@ -25,8 +25,5 @@ export function register(services: Services): Disposable {
     registerCommands(services, searchCommands, async (name, target, selected) =>
       (await searches.get())[name](target, selected),
     ),
-    registerCommands(services, ['applyReplacements', 'discardReplacements'], async name =>
-      (await load()).reviewCommands[name](),
-    ),
   );
 }

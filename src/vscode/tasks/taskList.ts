@@ -18,7 +18,7 @@ export interface TaskGroup {
 
 type Words = Readonly<Partial<Record<keyof typeof commandList, string>>>;
 
-/** The groups, each with its commands and the other words by which people search for them. */
+/** The groups, each with its commands and the other words by which people search for them. Daily tasks come first. */
 const groups = (): readonly (readonly [label: string, words: Words])[] => [
   [
     l10n.t('Find'),
@@ -35,80 +35,10 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
     },
   ],
   [
-    l10n.t('History'),
-    {
-      showHistory: l10n.t(
-        'what changed, who changed, show history, revisions, show deleted, undelete, bring back, restore objects, browse at revision, earlier state, between two states, last changes, incident, postmortem',
-      ),
-      whyUnhealthy: l10n.t('Pods that crash, root cause'),
-      openAuditLog: l10n.t('who did it'),
-      undoLastChange: l10n.t('revert'),
-      restoreRevision: l10n.t('roll back an object'),
-      browseNow: l10n.t('now'),
-      compareWith: l10n.t('diff, drift'),
-      openLog: l10n.t('WAL'),
-    },
-  ],
-  [
-    l10n.t('Backup'),
-    {
-      saveSnapshot: l10n.t('backup, back up the cluster'),
-      checkBackups: l10n.t('verify, restore drill'),
-      scheduleBackups: l10n.t('CronJob, timer'),
-      planRestore: l10n.t('restore the cluster from a backup, disaster recovery'),
-      rebuildSnapshot: l10n.t('corrupted member, no backup, point in time'),
-      openSnapshot: l10n.t('browse a backup'),
-      showSnapshotStatus: l10n.t('verify a backup'),
-      startLocalMember: l10n.t('run etcd from a backup'),
-      closeSnapshot: '',
-    },
-  ],
-  [
-    l10n.t('Health and Space'),
-    {
-      runHealthCheck: l10n.t('slow, down, certificates, latency'),
-      diagnose: l10n.t('does not start, crash, logs, troubleshoot'),
-      freeSpace: l10n.t('disk full, quota, NOSPACE, database space exceeded'),
-      analyzeSpace: l10n.t('size, largest objects, growth'),
-      findLeftovers: l10n.t('orphans, stuck in Terminating, finalizers'),
-      compact: l10n.t('discard history'),
-      defragment: l10n.t('shrink the database'),
-      disarmAlarm: l10n.t('NOSPACE, CORRUPT'),
-      checkKubernetesUpgrade: l10n.t('removed API versions, deprecated'),
-      checkEtcdUpgrade: l10n.t('update, version'),
-    },
-  ],
-  [
-    l10n.t('Members'),
-    {
-      showDashboard: l10n.t('members, quorum, leader, status'),
-      replaceMember: l10n.t('failed node'),
-      addMember: l10n.t('scale up, learner'),
-      removeMember: l10n.t('scale down'),
-      promoteMember: l10n.t('learner'),
-      moveLeader: l10n.t('transfer leadership'),
-      editPeerUrls: l10n.t('change the address'),
-    },
-  ],
-  [
-    l10n.t('Security'),
-    {
-      auditEncryption: l10n.t('plaintext secrets'),
-      createEncryptionConfiguration: l10n.t('encrypt secrets'),
-      rotateEncryptionKey: l10n.t('new key for secrets'),
-      setEncryptionConfiguration: l10n.t('decrypt secrets'),
-      setKmsPlugin: l10n.t('decrypt secrets'),
-      revealValues: l10n.t('secret, placeholder'),
-      showDecodedData: l10n.t('secret, base64, password'),
-      editDecryptedValue: '',
-      showRawBytes: l10n.t('hex dump'),
-      showAccess: l10n.t('users, roles, permissions, authentication'),
-    },
-  ],
-  [
     l10n.t('Keys'),
     {
       newKey: l10n.t('put, create'),
+      saveTogether: l10n.t('save all, transaction, atomic'),
       renameKey: '',
       duplicateKey: l10n.t('clone'),
       deleteKey: l10n.t('remove'),
@@ -123,8 +53,21 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
       showLocks: l10n.t('mutex'),
       releaseLock: l10n.t('unlock, end a leadership'),
       replaceValues: '',
-      applyReplacements: '',
-      discardReplacements: '',
+    },
+  ],
+  [
+    l10n.t('History'),
+    {
+      showHistory: l10n.t(
+        'what changed, who changed, show history, revisions, show deleted, undelete, bring back, restore objects, browse at revision, earlier state, between two states, last changes, incident, postmortem',
+      ),
+      whyUnhealthy: l10n.t('Pods that crash, root cause'),
+      openAuditLog: l10n.t('who did it'),
+      undoLastChange: l10n.t('revert'),
+      restoreRevision: l10n.t('roll back an object'),
+      browseNow: l10n.t('now'),
+      compareWith: l10n.t('diff, drift'),
+      openLog: l10n.t('WAL'),
     },
   ],
   [
@@ -151,6 +94,62 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
       importConnections: '',
       exportConnections: l10n.t('share'),
       addToAgents: l10n.t('AI, MCP, chat'),
+    },
+  ],
+  [
+    l10n.t('Health and Space'),
+    {
+      runHealthCheck: l10n.t('slow, down, certificates, latency'),
+      diagnose: l10n.t('does not start, crash, logs, troubleshoot'),
+      freeSpace: l10n.t('disk full, quota, NOSPACE, database space exceeded'),
+      analyzeSpace: l10n.t('size, largest objects, growth'),
+      findLeftovers: l10n.t('orphans, stuck in Terminating, finalizers'),
+      compact: l10n.t('discard history'),
+      defragment: l10n.t('shrink the database'),
+      disarmAlarm: l10n.t('NOSPACE, CORRUPT'),
+      checkKubernetesUpgrade: l10n.t('removed API versions, deprecated'),
+      checkEtcdUpgrade: l10n.t('update, version'),
+    },
+  ],
+  [
+    l10n.t('Backup'),
+    {
+      saveSnapshot: l10n.t('backup, back up the cluster'),
+      checkBackups: l10n.t('verify, restore drill'),
+      scheduleBackups: l10n.t('CronJob, timer'),
+      planRestore: l10n.t('restore the cluster from a backup, disaster recovery'),
+      rebuildSnapshot: l10n.t('corrupted member, no backup, point in time'),
+      openSnapshot: l10n.t('browse a backup'),
+      showSnapshotStatus: l10n.t('verify a backup'),
+      startLocalMember: l10n.t('run etcd from a backup'),
+      closeSnapshot: '',
+    },
+  ],
+  [
+    l10n.t('Security'),
+    {
+      auditEncryption: l10n.t('plaintext secrets'),
+      createEncryptionConfiguration: l10n.t('encrypt secrets'),
+      rotateEncryptionKey: l10n.t('new key for secrets'),
+      setEncryptionConfiguration: l10n.t('decrypt secrets'),
+      setKmsPlugin: l10n.t('decrypt secrets'),
+      revealValues: l10n.t('secret, placeholder'),
+      showDecodedData: l10n.t('secret, base64, password'),
+      editDecryptedValue: '',
+      showRawBytes: l10n.t('hex dump'),
+      showAccess: l10n.t('users, roles, permissions, authentication'),
+    },
+  ],
+  [
+    l10n.t('Members'),
+    {
+      showDashboard: l10n.t('members, quorum, leader, status'),
+      replaceMember: l10n.t('failed node'),
+      addMember: l10n.t('scale up, learner'),
+      removeMember: l10n.t('scale down'),
+      promoteMember: l10n.t('learner'),
+      moveLeader: l10n.t('transfer leadership'),
+      editPeerUrls: l10n.t('change the address'),
     },
   ],
 ];

@@ -32,10 +32,12 @@ import { showUsers } from './references/showUsers';
 import { type EditingParts, explainBackups } from './saving/backupNotice';
 import { completeNewObjects } from './saving/completeNewObjects';
 import { createSaver } from './saving/createSaver';
+import { followValidation } from './saving/documentProblems';
 import { EditPermissions } from './saving/editPermissions';
 import { explainMissingPermission } from './saving/missingPermission';
 import { ResumedEdits } from './saving/resumeEdits';
 import { SavedBases } from './saving/savedBases';
+import type { SavingParts } from './saving/saveTogether';
 import { HiddenEdits } from './secrets/hiddenEdits';
 import { followRevealedValues } from './secrets/revealValues';
 
@@ -44,6 +46,7 @@ export interface Documents extends Disposable {
   readonly fileSystem: KeyFileSystem;
   readonly forms: ObjectForms;
   readonly editing: EditingParts;
+  readonly saving: SavingParts;
   readonly blame: Blame;
 }
 
@@ -65,6 +68,9 @@ export function createDocuments(
   const reads = disposables.add(
     new PairedReads(uri => loadDocument(vscode.Uri.parse(uri, true), { connections, atRest, forms })),
   );
+  const resumedEdits = disposables.add(
+    new ResumedEdits({ atRest, connections, forms, log }, bases, new SavedBases(storage)),
+  );
   const fileSystem = disposables.add(
     new KeyFileSystem(services, {
       bases,
@@ -73,15 +79,14 @@ export function createDocuments(
       permissions,
       problems,
       reads,
-      resumedEdits: disposables.add(
-        new ResumedEdits({ atRest, connections, forms, log }, bases, new SavedBases(storage)),
-      ),
+      resumedEdits,
       saver: createSaver(services),
     }),
   );
 
   disposables.addAll(
     followReloads(bases),
+    followValidation(),
     trackDocumentStates(bases),
     onDidCloseEditors(uri => {
       pendingKeys.delete(uri.toString());
@@ -123,5 +128,6 @@ export function createDocuments(
   );
   const blame = disposables.add(createBlame(services, bases));
   const editing = { bases, fileSystem, notice, entryNotice: storage.value('knowsEntries', flag), permissions };
-  return { fileSystem, forms, editing, blame, dispose: () => disposables.dispose() };
+  const saving = { bases, fileSystem, forms, problems, resumedEdits };
+  return { fileSystem, forms, editing, saving, blame, dispose: () => disposables.dispose() };
 }

@@ -34,6 +34,9 @@ export function register(services: Services): Disposable {
     registerTabs(services, 'secretData', async () => new (await load()).SecretPanels(services), {
       showDecodedData: (panels, target) => panels.show(target),
     }),
+    registerCommand(services, commands.saveTogether, async (uri, options) =>
+      (await load()).saveTogether(services, (await documents.get()).saving, uri, options),
+    ),
     registerCommand(services, commands.revealValues, async uri => (await load()).setRevealed(true, uri)),
     registerCommand(services, commands.hideValues, async uri => (await load()).setRevealed(false, uri)),
     registerCommand(services, commands.editDecryptedValue, async uri =>

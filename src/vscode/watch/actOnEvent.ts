@@ -6,7 +6,7 @@ import { lastSegment } from '#report/keyInput';
 import { numberText } from '#report/messageText';
 import type { Services } from '../shared/services';
 import type { KeyTarget } from '../shared/targets/keyTarget';
-import { missingUri, uriFromKey } from '../shared/targets/keyUri';
+import { missingUri, targetFromUri, uriFromKey } from '../shared/targets/keyUri';
 import { heldValues } from '../shared/values/heldValues';
 import type { EventEntry } from './listEntry';
 
@@ -80,6 +80,14 @@ export async function actOnEvent(
       } else {
         await compareWithNow(services, target.connectionId, entry);
       }
+    }
+    return;
+  }
+  if (action === 'restore') {
+    if (entry?.change === 'deleted') {
+      // This also provides the last value, in case etcd has compacted it.
+      const former = targetFromUri(sidesOf(target.connectionId, entry).before);
+      await vscode.commands.executeCommand(commands.restoreRevision, former, besideWatch);
     }
     return;
   }

@@ -210,7 +210,7 @@ async function window(): Promise<void> {
           `[...document.querySelectorAll('.monaco-list-row')].some(row => row.textContent.startsWith('clusterroles'))`,
         );
       });
-      await runCommand(page, 'etcdscope: Open Overview');
+      await runCommand(page, 'etcd: Open Overview');
       await sleep(settling);
       const before = link.answeredBytes;
       await sleep(minute);

@@ -11,9 +11,10 @@ import { repositoryRoot } from '#test/support/repositoryRoot';
 import { zipOf } from '#test/support/zipOf';
 import { historyRow, showDeleted } from '../support/history';
 import { useWorkbench } from '../support/journey';
-import { dialogText, pressDialogButton, pressNotificationButton, waitForNotification } from '../support/messages';
+import { pressNotificationButton, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { pick } from '../support/quickInput';
+import { applyReview, reviewButton } from '../support/reviewPage';
 import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
 
 const objects = 150;
@@ -74,9 +75,9 @@ describe('a compressed backup from after a deletion and a compaction', () => {
     await screenshot('recover from free pages');
     await historyRow(page, 'in an unused part of the file').waitFor();
     await panel().getByRole('button', { name: 'Restore All…' }).click();
-    await dialogText(page);
+    await reviewButton(page, `Restore ${found} Keys`).waitFor();
     await screenshot('restore from free pages');
-    await pressDialogButton(page, `Restore ${found} Keys`);
+    await applyReview(page, `Restore ${found} Keys`);
     await panel().getByText('Nothing that was deleted').first().waitFor();
   });
 

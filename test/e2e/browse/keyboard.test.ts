@@ -10,6 +10,7 @@ import { bell, dialog, dialogText, pressDialogButton, waitForNotification } from
 import { panelPage, waitForFit } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { acceptInput, enterText, quickInput, runCommand } from '../support/quickInput';
+import { applyReview } from '../support/reviewPage';
 import { chooseFromMenu, expandRow, openViewContainer, treeRow, viewContainerTab } from '../support/tree';
 
 const narrow = { width: 620, height: 800 };
@@ -207,9 +208,7 @@ describe('an etcd without Kubernetes, by keyboard', () => {
     await page.locator('.pane').getByText('3 keys found.').waitFor();
     await runCommand(page, 'etcd: Replace in Values…');
     await enterText(page, 'new.example');
-    await page.getByRole('button', { name: 'Apply' }).click();
-    await pressDialogButton(page, 'Replace');
-    await waitForMessage(/^Replaced in 3 of 3 keys/);
+    await applyReview(page, 'Replace in 3 Keys');
     assert.deepEqual(await texts(), Array(3).fill('host: new.example\n'));
     await runCommand(page, 'etcd: Undo Last Change');
     await pressDialogButton(page, 'Undo');

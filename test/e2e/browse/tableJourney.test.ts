@@ -13,6 +13,7 @@ import { dialogText, pressDialogButton, waitForNotification } from '../support/m
 import { panelPage, waitForFit } from '../support/panel';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
 import { reloadWindow } from '../support/reloadWindow';
+import { applyReview, reviewButton } from '../support/reviewPage';
 import { chooseFromMenu, chooseFromRowMenu } from '../support/tree';
 
 describe('the table as a browser', () => {
@@ -146,9 +147,9 @@ describe('the table as a browser', () => {
     await waitForCount('4 of 8 Pods');
     await waitForSelected(2);
     await page.keyboard.press('Delete');
-    assert.match(await dialogText(page), /Delete 2 keys\?/);
+    await reviewButton(page, 'Delete 2 Keys').waitFor();
     await putPod('web-00');
-    await pressDialogButton(page, 'Delete 2 Keys');
+    await applyReview(page, 'Delete 2 Keys');
     await waitForCount('3 of 7 Pods');
     assert.deepEqual((await storedPods()).slice(3), ['web-0', 'web-00', 'web-2', 'web-4']);
     await waitForSelected(0);

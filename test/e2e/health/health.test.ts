@@ -94,7 +94,7 @@ describe('checking the health of a cluster', () => {
 
   it('leads from a lost quorum to a restore plan, with a button of the headline', async () => {
     const { page } = workbench();
-    await runCommand(page, 'etcdscope: Open Overview');
+    await runCommand(page, 'etcd: Open Overview');
     await etcd.members[1]?.kill();
     await report().locator('.verdict').getByRole('button', { name: 'Restore Plan…' }).click();
     await waitForNotification(page, /^No snapshot is open\.$/);

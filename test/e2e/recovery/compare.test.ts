@@ -19,11 +19,11 @@ import { repositoryRoot } from '#test/support/repositoryRoot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
-import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
 import { isRestored, linesWithoutUids } from '../support/restoredObjects';
+import { applyReview, reviewBox, reviewHeading, waitForReviewText } from '../support/reviewPage';
 import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
@@ -94,7 +94,7 @@ describe('comparing a snapshot with its cluster', () => {
     await screenshot('compare sides');
     await pick(page, /^kubernetes-a(?! at)/);
     await enterText(page, '');
-    await button('/registry/configmaps/shop/flags').waitFor();
+    await reviewBox(page, '/registry/configmaps/shop/flags').waitFor();
     await screenshot('compare differences');
     await panelPage(page).getByText('1 created, 2 changed, 2 deleted').first().waitFor();
     await panelPage(page).getByText('Not listed, because they change all the time').first().waitFor();
@@ -102,27 +102,23 @@ describe('comparing a snapshot with its cluster', () => {
   });
 
   it('opens the diff of the decoded values', async () => {
-    const { page, pictures } = workbench();
-    await button('/registry/deployments/shop/web').click();
+    const { page, screenshot } = workbench();
+    await panelPage(page).getByText('/registry/deployments/shop/web').first().dblclick();
     await page.locator('.monaco-diff-editor .line-insert').first().waitFor();
-    await page.getByRole('tab', { name: /^web: snapshot\.db @ 1,460 ↔ kubernetes-a @ / }).waitFor();
-    await pictures('compare');
+    await page.getByRole('tab', { name: /^web: kubernetes-a @ .* ↔ snapshot\.db @ 1,460/ }).waitFor();
+    await screenshot('compare diff');
   });
 
   it('restores one key, after asking as production wants it', async () => {
     const { page, screenshot } = workbench();
     await runCommand(page, 'View: Close Editors in Other Groups');
-    await button('Actions for /registry/secrets/shop/plain-opaque').click();
-    await pick(page, 'Restore This Key…');
-    const text = await dialogText(page);
-    assert.match(text, /^Restore the key '\/registry\/secrets\/shop\/plain-opaque'\?\nPRODUCTION: kubernetes-a/);
-    assert.match(text, /bypassing the API server/);
-    // The question hides the values of a Secret, so no diff may show them.
-    assert.equal(await page.locator('.monaco-diff-editor').count(), 0);
+    await reviewBox(page, keyText(secretKey)).check();
+    await waitForReviewText(page, /bypassing the API server/);
+    assert.match(await reviewHeading(page), /^PRODUCTION: kubernetes-a/);
     await screenshot('compare restore');
-    await pressDialogButton(page, 'Restore Key');
+    await button('Restore 1 Key').click();
     await enterText(page, 'kubernetes-a');
-    await button('/registry/secrets/shop/plain-opaque').waitFor({ state: 'detached' });
+    await reviewBox(page, keyText(secretKey)).waitFor({ state: 'hidden' });
     const restored = await store.get(secretKey);
     assert.ok(restored && original);
     assert.deepEqual(linesWithoutUids([restored]), linesWithoutUids([{ key: secretKey, value: original }]));
@@ -144,15 +140,11 @@ describe('comparing a snapshot with its cluster', () => {
     await chooseFromContextMenu(row('snapshot.db'), 'Search Keys…');
     await enterText(page, '/registry/namespaces/');
     await chooseFromContextMenu(row('data-platform'), 'Restore…');
-    const text = await dialogText(page);
-    await screenshot('restore namespace');
     const lasting = former.filter(each => each.lease === 0n && isRestored(each));
-    assert.match(
-      text,
-      new RegExp(`^Restore ${lasting.length} keys\\?\\n(⚠ NOT WRITTEN.*\\n){2}PRODUCTION: kubernetes-a`),
-    );
-    await pressDialogButton(page, `Restore ${lasting.length} Keys`);
-    await enterText(page, 'kubernetes-a');
+    await waitForReviewText(page, `Restore ${lasting.length} keys?`);
+    await screenshot('restore namespace');
+    assert.match(await reviewHeading(page), /^PRODUCTION: kubernetes-a.*\n.*\n(NOT WRITTEN.*\n){2}/);
+    await applyReview(page, `Restore ${lasting.length} Keys`, 'kubernetes-a');
     // What had a lease has expired, and no controller runs here that creates Pods.
     const names = (keyValues: typeof former) => keyValues.map(({ key }) => keyText(key));
     await eventually('the objects', async () => assert.deepEqual(names(await stored()), names(lasting)));
@@ -172,10 +164,9 @@ describe('comparing a snapshot with its cluster', () => {
     await chooseFromContextMenu(row('snapshot.db').first(), 'Search Keys…');
     await enterText(page, '/registry/apiextensions.k8s.io/customresourcedefinitions/');
     await chooseFromContextMenu(row('clusterthings.lab.example.com'), 'Restore…');
-    assert.match(await dialogText(page), new RegExp(`^Restore ${count + 1} keys`));
+    await waitForReviewText(page, `Restore ${count + 1} keys?`);
     await screenshot('restore definition');
-    await pressDialogButton(page, `Restore ${count + 1} Keys`);
-    await enterText(page, 'kubernetes-a');
+    await applyReview(page, `Restore ${count + 1} Keys`, 'kubernetes-a');
     await eventually('the objects', async () => (await objects()).count === count);
   });
 });

@@ -6,10 +6,11 @@ import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { waitForActiveTab } from '../support/editor';
 import { historyRow, pressLineButton } from '../support/history';
 import { useWorkbench } from '../support/journey';
-import { dialogText, pressDialogButton, waitForNotification } from '../support/messages';
+import { pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
-import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { enterText, pick, runCommand } from '../support/quickInput';
+import { reviewBox, reviewHeading, waitForReviewText } from '../support/reviewPage';
 import { chooseFromContextMenu, expandRow, openViewContainer, treeRow } from '../support/tree';
 
 const values = (environment: string) => ({
@@ -79,22 +80,17 @@ describe('environments of an application', () => {
 
   it('are equalized in the direction that the user chooses, several keys at once', async () => {
     const { page, screenshot } = workbench();
-    await button('Select Keys…').click();
     for (const name of ['only-staging', 'db/url', 'mail/smtp']) {
-      await quickInput(page).getByText(`/shop/${name}`).click();
+      await reviewBox(page, `/shop/${name}`).check();
     }
-    await quickInput(page).getByRole('button', { name: 'OK' }).click();
-    await button('Remove Filter').waitFor();
-    await button('Copy to production…').click();
-    const text = await dialogText(page);
+    await waitForReviewText(page, /mail\.production\.shop\.internal → mail\.staging/);
+    const text = await reviewHeading(page);
     await screenshot('environments copy');
-    assert.match(text, /^Copy 3 keys to production\?/);
     assert.match(text, /db\.production\.shop\.internal → db\.staging\.shop\.internal/);
     assert.doesNotMatch(text, /secret/);
-    await pressDialogButton(page, 'Copy');
+    await button('Copy 3 Keys to production').click();
     await enterText(page, 'production');
-    await button('only-staging').waitFor({ state: 'detached' });
-    await waitForNotification(page, /Copied 3 of 3 keys to production\./);
+    await waitForReviewText(page, 'Copied 3 of 3 keys to production.');
     await screenshot('environments copied');
     const copied = await stores[1]?.get(bytesFromText('/shop/mail/smtp'));
     assert.equal(Buffer.from(copied?.value ?? []).toString(), values('staging')['mail/smtp']);

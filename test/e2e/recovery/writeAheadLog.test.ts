@@ -13,11 +13,11 @@ import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { storedEvents, storedKeys } from '#test/support/kubernetesA';
 import { historyRow, pressLineButton, showDeleted } from '../support/history';
 import { useWorkbench } from '../support/journey';
-import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { renewWalkthrough } from '../support/pictures';
 import { pick, runCommand } from '../support/quickInput';
 import { isRestored, linesWithoutUids } from '../support/restoredObjects';
+import { applyReview, waitForReviewText } from '../support/reviewPage';
 import { openViewContainer, treeRow } from '../support/tree';
 
 const namespace = 'data-platform';
@@ -125,9 +125,9 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await page.getByRole('tab', { name: 'History: kubernetes-a' }).click();
     await pressLineButton(deletion(), 'Restore…');
     const returning = objects.filter(isRestored);
-    assert.match(await dialogText(page), new RegExp(`^Restore ${returning.length} keys\\?`));
+    await waitForReviewText(page, `Restore ${returning.length} keys?`);
     await screenshot('restore from a log');
-    await pressDialogButton(page, `Restore ${returning.length} Keys`);
+    await applyReview(page, `Restore ${returning.length} Keys`);
     await deletion().waitFor({ state: 'detached' });
     await panel().getByRole('region', { name: 'Details of the write' }).waitFor({ state: 'hidden' });
     const { keyValues } = await store.range(prefixRange(bytesFromText('/registry/')));

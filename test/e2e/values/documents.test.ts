@@ -156,7 +156,7 @@ describe('editing keys by hand', function () {
     const question = await dialogText(page);
     assert.match(question, /13 keys with the prefix '\/shop\/carts\/'/);
     assert.match(question, /PRODUCTION: Shop/);
-    assert.match(question, /and 3 more/);
+    assert.match(question, /Keys to delete: .*, …/);
     await screenshot('delete prefix');
     await pressDialogButton(page, 'Delete 13 Keys');
     await quickInput(page).waitFor();

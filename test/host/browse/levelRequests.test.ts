@@ -6,7 +6,7 @@ import { LevelRequests } from '#vscode/browse/levelRequests';
 import { setContext } from '#vscode/shared/commandRegistry';
 
 describe('the requests of a tree for its levels', () => {
-  after(() => setContext(contextKeys.hasReplacements, false));
+  after(() => setContext(contextKeys.hasSearch, false));
 
   it('fill an expanded directory if its parent is refreshed just when its rows are sent', async () => {
     const { Collapsed, Expanded } = vscode.TreeItemCollapsibleState;
@@ -23,7 +23,7 @@ describe('the requests of a tree for its levels', () => {
       }
       return parent === 'connection' ? ['directory'] : [];
     };
-    const view = vscode.window.createTreeView<string>(views.replacements, {
+    const view = vscode.window.createTreeView<string>(views.search, {
       treeDataProvider: {
         onDidChangeTreeData: changes.event,
         getParent: () => undefined,
@@ -33,8 +33,8 @@ describe('the requests of a tree for its levels', () => {
       },
     });
     try {
-      await setContext(contextKeys.hasReplacements, true);
-      await vscode.commands.executeCommand(`${views.replacements}.focus`);
+      await setContext(contextKeys.hasSearch, true);
+      await vscode.commands.executeCommand(`${views.search}.focus`);
       await eventually('the row to be selected', async () => {
         // This fails until the view shows the row.
         await view.reveal('connection').then(undefined, () => undefined);
@@ -44,6 +44,7 @@ describe('the requests of a tree for its levels', () => {
       await eventually('the request for the directory', () => assertIncludes(asked, 'directory'));
     } finally {
       view.dispose();
+      await setContext(contextKeys.hasSearch, false);
     }
   });
 });

@@ -46,6 +46,29 @@ describe('the page History', function () {
   afterEach(closeEditors);
   after(() => cluster?.stop());
 
+  it('folds the writes of a script to one field, and reverts them with a second line', async function () {
+    for (const timeout of [1, 2]) {
+      for (const name of 'abcdef') {
+        await putAll(`/script/${name}`, { timeout, update_time: timeout });
+      }
+    }
+    await putAll('/script/a', { timeout: 2, update_time: 2, owner: 'later' });
+    await putAll('/script/new', 'x');
+    await showHistory(ofPrefix('/script/'));
+    const { rows } = await untilHistory(
+      /6 keys with the prefix \/script\/ \| timeout changed in 6 writes, revisions \d+-\d+/,
+    );
+    visiblePage().post('mark', { id: rows[2]?.id, from: rows[0]?.id, mode: 'toggle' });
+    await answering(this, ['Revert 7 Keys'], async () => {
+      visiblePage().post('press', { id: 'revertMarked' });
+      await eventually('the revert', async () => (await stored('/script/new')) === undefined);
+    });
+    assert.deepEqual(
+      [await stored('/script/a'), await stored('/script/f')],
+      ['{"timeout":1,"update_time":1,"owner":"later"}', '{"timeout":1,"update_time":1}'],
+    );
+  });
+
   it('lists the lines of the terminal, newest first, and adds new writes at the top', async () => {
     await putAll('/same/a', '1', '2');
     await putInOneRevision('/same/', ['b', 'c', 'd', 'e']);

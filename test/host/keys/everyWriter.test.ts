@@ -130,6 +130,21 @@ describe('everything that writes a value @slow', function () {
       modes: both,
       write: async ({ key, value }) => vscode.workspace.fs.writeFile(uriOf(key), bytesFromText(value)),
     },
+    'Save Together': {
+      through: ['savedTogether.ts'],
+      modes: ['replaces'],
+      write: async ({ key, value }) => {
+        const { document } = await vscode.window.showTextDocument(uriOf(key));
+        try {
+          const edit = new vscode.WorkspaceEdit();
+          edit.replace(document.uri, new vscode.Range(0, 0, document.lineCount, 0), value);
+          await vscode.workspace.applyEdit(edit);
+          await inWindow(commands.saveTogether);
+        } finally {
+          await closeEditors();
+        }
+      },
+    },
     'Load Value from File': {
       through: ['fileWriter.ts'],
       modes: ['replaces'],

@@ -10,8 +10,8 @@ import { extensionId } from '#manifest/ids';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
 import { assertIncludes, assertSome, eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
+import { chooseAction, showComparison } from '../reviewPages';
 import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
-import { chooseAction, reportAfter, reportAfterFilter, showComparison } from '../shownParts';
 import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { connectSoon, setConnections, untilConnected } from '../testConnections';
 
@@ -101,7 +101,7 @@ describe('several selected rows', function () {
   const compareWithOther = async () => {
     choosing(/^Other$/);
     scriptDialogs({ input: '' });
-    await showComparison({ connectionId: 'writable' });
+    return showComparison({ connectionId: 'writable' });
   };
 
   it('are deleted together after one question, and brought back together', async function () {
@@ -248,46 +248,52 @@ describe('several selected rows', function () {
     const exported = async () =>
       [...(await readFile(file, 'utf8')).matchAll(/^ +name: (\w+)$/gm)].map(([, name]) => name);
     assert.deepEqual(await exported(), ['one', 'two']);
-    await compareWithOther();
+    const page = await compareWithOther();
     await rm(file);
-    await reportAfterFilter('two');
-    await chooseAction('More…', 'Export as YAML for kubectl apply…');
+    page.filter('two');
+    await chooseAction(page, 'Export as YAML for kubectl apply…');
     await eventually('the export', async () => assert.deepEqual(await exported().catch(() => []), ['two']));
   });
 
-  it('of a comparison are copied to the other side', async function () {
-    await compareWithOther();
-    await reportAfterFilter('/b/');
-    await answering(this, ['Copy'], () => reportAfter('Copy to Other…'));
+  it('of a comparison are copied to the other side', async () => {
+    const page = await compareWithOther();
+    page.filter('/b/');
+    page.tickAll();
+    await page.apply();
     assert.deepEqual(await names(other), ['/b/1', '/b/2']);
     await other.put(bytesFromText('/c'), bytesFromText('1'));
     await other.put(bytesFromText('/d'), bytesFromText('1'));
-    await reportAfter('Compare Again');
-    await reportAfter('Show: only in Other');
-    await answering(this, ['Copy'], () => reportAfter('Copy to Writable…'));
+    await page.press('Swap Sides');
+    page.filter('only in Other');
+    page.tickAll();
+    await page.apply();
     assert.deepEqual([valueText(await cluster.get('/c')), valueText(await cluster.get('/d'))], ['value of /c', '1']);
   });
 
-  it('of a long comparison are chosen by their directory', async () => {
+  it('of a long comparison are chosen by their directory, and All deletes none among others', async () => {
     await Promise.all(
       Array.from({ length: 40 }, (_, index) => other.put(bytesFromText(`/many/${index}`), bytesFromText('1'))),
     );
-    await compareWithOther();
-    assert.equal((await reportAfter('/many/')).verdict.sentence, '40 only in Other');
-    assert.ok((await chooseAction('More…', '')).includes('Delete from Other…'));
-    assert.match((await reportAfter('Swap Sides')).facts[0] ?? '', /^Other @ .* ↔ Writable/);
-    assert.ok(!(await chooseAction('More…', '')).some(label => label.startsWith('Delete')));
+    const page = await compareWithOther();
+    page.tickAll();
+    await eventually('the ticks', () => assert.match(page.view.apply?.label ?? '', /^Copy [1-9] Keys to Other$/));
+    page.tickAll(false);
+    await page.press('/many/ (40)');
+    page.tickAll();
+    await eventually('the ticks', () => assert.equal(page.view.apply?.label, 'Delete 40 Keys'));
+    assert.match((await page.press('Swap Sides')).notes.join(), /Other @ .* ↔ Writable/);
   });
 
-  it('of a comparison are restored together', async function () {
+  it('of a comparison are restored together', async () => {
     const { revision } = await cluster.put('/c', 'value of /c');
     await cluster.store.deletePrefix(bytesFromText('/'));
     const typed = [String(revision), '/'];
     choosing(/^Writable at a Revision/);
     scriptDialogs({ input: async () => typed.shift() ?? '/' });
-    await showComparison({ connectionId: 'writable' });
-    await reportAfterFilter('/b/');
-    await answering(this, ['Restore 2 Keys'], () => reportAfter('Restore These Keys…'));
+    const page = await showComparison({ connectionId: 'writable' });
+    page.filter('/b/');
+    page.tickAll();
+    await page.apply();
     assert.deepEqual(await names(), ['/b/1', '/b/2']);
   });
 

@@ -11,8 +11,8 @@ import { snapshotEntry } from '#vscode/backups/snapshotEntry';
 import { askComparison } from '#vscode/recovery/compare/askComparison';
 import type { Connection, Connections } from '#vscode/shared/connections/connection';
 import { Selection } from '#vscode/shared/selection';
+import { chooseAction, showComparison } from '../reviewPages';
 import { answering, scriptDialogs } from '../scriptedDialogs';
-import { chooseAction, pressButton, reportAfter, showComparison, shownReport } from '../shownParts';
 import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
 const bytes = bytesFromText;
@@ -79,11 +79,10 @@ describe('comparing and restoring', function () {
     });
     try {
       const target = { connectionId: snapshotId() };
-      await showComparison(target);
+      return Object.assign(await showComparison(target), { offered });
     } finally {
       endScript();
     }
-    return offered;
   };
 
   const undo = (context: Mocha.Context) =>
@@ -91,7 +90,7 @@ describe('comparing and restoring', function () {
   const tabs = () => vscode.window.tabGroups.all.flatMap(group => group.tabs);
 
   it('offers every other side, and the past of each', async function () {
-    const [offered = []] = await compare(this, 'Writable');
+    const [offered = []] = (await compare(this, 'Writable')).offered;
     assert.deepEqual(
       offered.filter(label => label.endsWith('Revision…')).length,
       offered.filter(label => !label.endsWith('…')).length,
@@ -101,16 +100,16 @@ describe('comparing and restoring', function () {
   });
 
   it('opens both values beside each other, an empty one for a key that is not there', async function () {
-    await compare(this, 'Writable');
-    await pressButton('/compare/changed');
+    const page = await compare(this, 'Writable');
+    await page.open('/compare/changed');
     await eventually('both sides of the diff', () => assert.equal(vscode.window.visibleTextEditors.length, 2));
     const texts = vscode.window.visibleTextEditors.map(({ document }) => document.getText()).sort();
     assert.deepEqual(texts, ['new', 'old changed']);
-    await pressButton('/compare/deleted');
+    await page.open('/compare/deleted');
     await eventually('the empty side of the diff', () =>
       assertSome(vscode.window.visibleTextEditors, ({ document }) => document.uri.scheme === 'etcd-missing'),
     );
-    assert.match(tabs().at(-1)?.label ?? '', /^deleted: before\.db @ \d+ ↔ Writable \(does not exist\)$/);
+    assert.match(tabs().at(-1)?.label ?? '', /^deleted: Writable \(does not exist\) ↔ before\.db @ \d+$/);
   });
 
   it('compares the revision that the tree shows, the older one on the left', async function () {
@@ -148,12 +147,14 @@ describe('comparing and restoring', function () {
     const values = async () =>
       Promise.all(['changed', 'deleted', 'raced', 'leased', 'created'].map(async name => valueText(await get(name))));
     const before = await values();
-    await compare(this, 'Writable');
-    const { dialogs } = await answering(this, ['Include Leased Keys…', 'Restore 4 Keys'], async () =>
-      reportAfter('Restore All…'),
+    const page = await compare(this, 'Writable');
+    page.tickAll();
+    await eventually('the warning', () =>
+      assert.match(page.lines, /former values: 2 keys\.\nNOT WRITTEN, .*'\/compare\/leased'/),
     );
-    assert.match(dialogs[0]?.detail ?? '', /former values: 2 keys\.\nNOT WRITTEN, .*'\/compare\/leased'/);
-    assert.match(dialogs[1]?.detail ?? '', /Created again: 1 key[\s\S]*former values: 3 keys[\s\S]*are new: 1 key/);
+    const { notes } = await page.press('Include Leased Keys…');
+    assert.match(notes.join(), /Created again: 1 key.*former values: 3 keys/);
+    await page.apply();
     assert.deepEqual(await values(), ['old changed', 'old deleted', 'old raced', 'old leased', 'new']);
     await undo(this);
     assert.deepEqual(await values(), before);
@@ -170,13 +171,12 @@ describe('comparing and restoring', function () {
   });
 
   it('restores a changed and a deleted key, and says that a key loses its lease', async function () {
-    await compare(this, 'Writable');
+    const page = await compare(this, 'Writable');
     const answers = ['Restore Key', 'Restore Key', 'Include Leased Keys…', 'Restore Key'];
     const { dialogs } = await answering(this, answers, async () => {
       for (const name of ['changed', 'deleted', 'leased']) {
-        const before = shownReport()?.takenAt ?? 0;
-        await chooseAction(`Actions for /compare/${name}`, 'Restore This Key…');
-        await eventually('the next comparison', () => (shownReport()?.takenAt ?? 0) > before);
+        page.filter(`/compare/${name}`);
+        await chooseAction(page, 'Restore This Key…');
       }
     });
     assert.deepEqual(
@@ -230,8 +230,10 @@ describe('comparing and restoring', function () {
   });
 
   it('refuses to write on a read-only connection before it asks', async function () {
-    await compare(this, 'Frozen');
-    assert.deepEqual(await chooseAction('Actions for /compare/raced', ''), ['Open Key', 'Copy Key', 'Export List…']);
+    const page = await compare(this, 'Frozen');
+    page.filter('raced');
+    assert.equal(page.view.apply, undefined);
+    assert.deepEqual(await chooseAction(page, ''), ['Open Key', 'Copy Key', 'Export List…']);
     const { dialogs } = await answering(this, [], async () => restore('raced', 'frozen'));
     assert.deepEqual(dialogs, []);
     assert.equal(valueText(await get('raced')), 'new');

@@ -16,8 +16,8 @@ import { startTcpProxy, type TcpProxy } from '#test/support/tcpProxy';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { snapshotEntry } from '#vscode/backups/snapshotEntry';
 import { setMessageType } from '#vscode/shared/values/messageTypeSettings';
+import { showComparison } from '../reviewPages';
 import { answering, scriptDialogs } from '../scriptedDialogs';
-import { reportAfter, showComparison } from '../shownParts';
 import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -103,7 +103,10 @@ describe('environments that are prefixes', function () {
   const staging = { connectionId: 'staging', prefix: bytes('/shop/staging/') };
   const compare = async (label: RegExp, prefix: string) => {
     choosing(label, prefix);
-    await showComparison(staging);
+    const page = await showComparison(staging);
+    page.tickAll();
+    await eventually('the plan', () => assert.match(page.lines, /You can undo this/));
+    return page;
   };
   const run =
     (command: string, ...args: readonly unknown[]) =>
@@ -113,22 +116,17 @@ describe('environments that are prefixes', function () {
   it('are compared, and all differences are copied after one question, with one Undo', async function () {
     const before = await contents(other, '/');
     // The delimiter at the end is completed.
-    await compare(/^production$/, '/shop');
-    const { dialogs } = await answering(this, ['Copy'], () => reportAfter('Copy to production…'));
-    assert.equal(dialogs[0]?.message, 'Copy 2 keys to production?');
-    const detail = dialogs[0]?.detail ?? '';
-    assert.match(detail, /^From: staging, with '\/shop\/' in place of '\/shop\/staging\/'\n/);
-    assert.match(detail, /\nNew: '[^']+'\.\nOverwritten: '\/shop\/db'\.\n/);
-    assert.match(detail, /HOST NAMES CHANGE: db\.production\.internal → db\.staging\.internal\./);
+    const page = await compare(/^production$/, '/shop');
+    assert.equal(page.view.apply?.label, 'Copy 2 Keys to production');
+    assert.match(page.lines, /From: staging, with '\/shop\/' in place of '\/shop\/staging\/'\n/);
+    assert.match(page.lines, /HOST NAMES CHANGE: db\.production\.internal → db\.staging\.internal\./);
+    assert.equal(await page.apply(), 'Copied 2 of 2 keys to production.');
     assert.deepEqual(await contents(other, '/'), [
       '/shop/db {"url":"postgres://u:p@db.staging.internal/shop"}',
       '/shop/legacy old',
       '/shop/web/same same',
       '/shop/web/theme blue',
     ]);
-    await eventually('the message about the copy', () =>
-      assertIncludes(messages, 'Copied 2 of 2 keys to production. | Undo'),
-    );
     await answering(this, ['Undo'], run(commands.undoLastChange));
     assert.deepEqual(await contents(other, '/'), before);
   });
@@ -142,7 +140,7 @@ describe('environments that are prefixes', function () {
       message: 'shop.v1.Order',
     });
 
-  it('are copied with a warning about the host names in packed values and protobuf messages', async function () {
+  it('are copied with a warning about the host names in packed values and protobuf messages', async () => {
     for (const [store, prefix, name] of [
       [cluster.store, '/shop/staging/', 'staging'],
       [other, '/shop/', 'production'],
@@ -152,9 +150,7 @@ describe('environments that are prefixes', function () {
       await store.put(bytes(`${prefix}untyped`), order(`https://tax.${name}.internal`));
     }
     await setOrderType('/shop/orders/');
-    await compare(/^production$/, '/shop/');
-    const { dialogs } = await answering(this, ['Copy'], () => reportAfter('Copy to production…'));
-    const detail = dialogs[0]?.detail ?? '';
+    const { lines: detail } = await compare(/^production$/, '/shop/');
     assert.match(detail, /cdn\.production\.internal → cdn\.staging\.internal/);
     assert.match(detail, /pay\.production\.internal → pay\.staging\.internal/);
     assert.match(detail, /Not checked for host names, .*: '\/shop\/untyped'\./);
@@ -183,7 +179,7 @@ describe('environments that are prefixes', function () {
       choosing(/^production$/, '/shop/');
       return (await answering(this, [...answers], run(commands.copyToConnection, staging))).dialogs[0]?.detail ?? '';
     };
-    assert.match(await copy('Copy'), /^NOT WRITTEN, because their leases do not exist .*workers\/a/m);
+    assert.match(await copy('Copy'), /^⚠ NOT WRITTEN, because their leases do not exist .*workers\/a/m);
     assert.deepEqual(await contents(other, '/shop/workers/'), []);
     await copy('Grant New Leases…', 'Copy');
     const copied = await other.get(bytes('/shop/workers/a'));
@@ -193,9 +189,11 @@ describe('environments that are prefixes', function () {
     await eventually('the message', () => assertSome(messages, each => each.includes('are already the same')));
   });
 
-  it('are copied in the other direction', async function () {
-    await compare(/^production$/, '/shop/');
-    await answering(this, ['Copy'], () => reportAfter('Copy to staging…'));
+  it('are copied in the other direction', async () => {
+    const page = await compare(/^production$/, '/shop/');
+    await page.press('Swap Sides');
+    page.tickAll();
+    await page.apply();
     assert.deepEqual(await contents(cluster.store, '/'), [
       '/shop/staging/db {"url":"postgres://u:p@db.production.internal/shop"}',
       '/shop/staging/legacy old',
@@ -204,10 +202,12 @@ describe('environments that are prefixes', function () {
     ]);
   });
 
-  it('can be in one cluster, also one below the other', async function () {
+  it('can be in one cluster, also one below the other', async () => {
     await cluster.put('/shop/db', '{"url":"above"}');
-    await compare(/^staging$/, '/shop/');
-    await answering(this, ['Overwrite Secrets…', 'Copy'], () => reportAfter("Copy to '/shop/staging/'…"));
+    const page = await compare(/^staging$/, '/shop/');
+    await page.press('Swap Sides');
+    await page.tick('/shop/staging/db', true);
+    await page.apply();
     assert.deepEqual(await contents(cluster.store, '/'), [
       '/shop/db {"url":"above"}',
       '/shop/staging/db {"url":"above"}',
@@ -226,7 +226,7 @@ describe('environments that are prefixes', function () {
     ]);
   });
 
-  it('can be compared with a snapshot, and taken from it', async function () {
+  it('can be compared with a snapshot, and taken from it', async () => {
     const folder = temporaryFolder();
     const path = join(folder, 'before.db');
     const { id: connectionId } = snapshotEntry(path, []);
@@ -234,8 +234,9 @@ describe('environments that are prefixes', function () {
       await cluster.etcd.etcdctl(['snapshot', 'save', path]);
       await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(path));
       choosing(/^production$/, '/shop/');
-      await showComparison({ ...staging, connectionId });
-      await answering(this, ['Copy'], () => reportAfter('Copy to production…'));
+      const page = await showComparison({ ...staging, connectionId });
+      page.tickAll();
+      await page.apply();
       assert.ok((await contents(other, '/')).includes('/shop/web/theme blue'));
     } finally {
       await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId });

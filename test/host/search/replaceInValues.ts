@@ -1,6 +1,5 @@
 import * as vscode from 'vscode';
 import { commands } from '#manifest/commands';
-import { repeatUntilEnd } from '../connections/quickInput';
 import { replaceInWindow, scriptDialogs } from '../scriptedDialogs';
 
 /** Searches for a text in values as a person does. */
@@ -33,17 +32,8 @@ export async function searchValues(target: unknown, text: string): Promise<void>
 }
 
 /** Replaces what the last search has found. */
-export function replaceFound(): Promise<void> {
-  return applyReplacements(commands.replaceValues);
-}
-
-/** Runs a command, and applies all changes that it lists, or discards them if a question is declined. */
-export async function applyReplacements(command: string, ...rest: readonly unknown[]): Promise<void> {
-  await repeatUntilEnd(vscode.commands.executeCommand(command, ...rest), async () => {
-    if (await vscode.commands.executeCommand(commands.applyReplacements)) {
-      await vscode.commands.executeCommand(commands.discardReplacements);
-    }
-  });
+export async function replaceFound(): Promise<void> {
+  await vscode.commands.executeCommand(commands.replaceValues);
 }
 
 /** Searches for a text, and replaces it wherever it was found. Types whatever confirms the change. */

@@ -32,7 +32,7 @@ From the command palette (F1):
 - **etcd: History…**: what has changed, and what was deleted.
 - **etcd: Audit Encryption at Rest…**: which Secrets are stored as plaintext, and which are encrypted with what key.
 - **etcd: Search Keys…** and \`/registry/secrets/shop/gcm-opaque\`: a Secret that is encrypted at rest, with its provider and key.
-- **etcdscope: Open Overview**: revision, size, members and leases.
+- **etcd: Open Overview**: revision, size, members and leases.
 
 To write, watch and check the health of members, install etcd, set \`ETCD_BIN\` to the folder that has \`etcd\` and \`etcdctl\`, and
 run \`npm start\` again.

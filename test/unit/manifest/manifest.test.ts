@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { commands } from '#manifest/commands';
 import { generateManifest, generateTexts, type MenuItem } from '#manifest/generateManifest';
-import { extensionId, keyScheme, replacementScheme, settings, views } from '#manifest/ids';
+import { extensionId, keyScheme, settings, views } from '#manifest/ids';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 
 interface Manifest {
@@ -45,7 +45,7 @@ describe('manifest', () => {
     );
     assert.deepEqual(
       contributed.resourceLabelFormatters.map(formatter => formatter.scheme),
-      [keyScheme, replacementScheme],
+      [keyScheme],
     );
     assert.ok(manifest.activationEvents.includes(`onFileSystem:${keyScheme}`));
     assert.equal(`${manifest.publisher}.${manifest.name}`, extensionId);

@@ -145,7 +145,7 @@ describe('All Tasks…', () => {
     const context = { resource: 'file:///a', resourceScheme: 'file', [contextKeys.managedDocuments]: ['etcd://a/b'] };
     const ids = offered({ ...context, [contextKeys.noSnapshots]: true });
     assert.ok(ids.includes(commands.compact));
-    for (const name of ['openAs', 'toggleManagedFields', 'applyReplacements', 'closeSnapshot', 'copyKey'] as const) {
+    for (const name of ['openAs', 'toggleManagedFields', 'replaceValues', 'closeSnapshot', 'copyKey'] as const) {
       assert.ok(!ids.includes(commands[name]), name);
     }
   });

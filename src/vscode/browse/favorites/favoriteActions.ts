@@ -2,12 +2,13 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { startsWithBytes } from '#core/base/bytes';
+import { concatBytes, equalBytes, startsWithBytes } from '#core/base/bytes';
 import { type Disposable, DisposableStore } from '#core/base/disposable';
 import type { Event } from '#core/base/emitter';
 import { isInRange } from '#core/base/keyRange';
 import { isCluster } from '#core/connections/connectionConfiguration';
 import { maxDocumentKey } from '#core/keyspace/keyPath';
+import type { MoveRequest } from '#core/writes/changeJournal';
 import { keyScheme } from '#manifest/ids';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
@@ -38,6 +39,11 @@ export class FavoriteActions implements Disposable {
       view.onDidToggle(row => row.kind === 'prefix' && void this.markOpened(row)),
       // What the user writes is no news to them.
       services.keyChanges.event(change => {
+        if (change.move) {
+          this.followMove(change.connectionId, change.move).catch(error =>
+            services.log.error('Moving favorites', error),
+          );
+        }
         for (const { target } of favorites.list(change.connectionId)) {
           if ('key' in target ? isInRange(target.key, change) : startsWithBytes(change.key, target.prefix)) {
             void this.markOpened(target);
@@ -94,6 +100,22 @@ export class FavoriteActions implements Disposable {
       }
     } catch (error) {
       log.error('Reading a favorite', error);
+    }
+  }
+
+  /** Gives favorites the new names of their keys, unless something is left under the old name. */
+  private async followMove(connectionId: string, { from, to, isPrefix }: MoveRequest): Promise<void> {
+    const store = this.services.connections.find(connectionId)?.source?.store;
+    const exists = async (row: KeysRow) => (await store?.range({ ...rangeOfRow(row), countOnly: true }))?.count !== 0;
+    for (const { target } of this.favorites.list(connectionId)) {
+      const name = 'key' in target ? target.key : target.prefix;
+      const isMoved = isPrefix ? startsWithBytes(name, from) : 'key' in target && equalBytes(name, from);
+      const newName = concatBytes(to, name.subarray(from.length));
+      const renamed = 'key' in target ? { connectionId, key: newName } : { connectionId, prefix: newName };
+      if (isMoved && !(await exists(target)) && (await exists(renamed))) {
+        await this.favorites.remove(target);
+        await this.add(renamed);
+      }
     }
   }
 

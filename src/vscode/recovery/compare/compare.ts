@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import type { Answer } from '#capabilities/answer';
 import { valueCodec } from '#capabilities/encryption/shared/connectionCodec';
 import {
+  type ComparedKeys,
   type Comparison,
-  type ComparisonButton,
   type ComparisonRequest,
   type Differences,
   type DiffInput,
@@ -17,18 +17,21 @@ import { connectedSource } from '../../shared/connections/connectedSource';
 import { withWindowHost } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
 import { delimiterOf } from '../../shared/settings';
-import { restoreManyKeys } from '../restore/restoreManyKeys';
 
-export type ComparisonAnswer = Answer<DiffInput, Differences, ComparisonButton>;
+export type ComparisonAnswer = Answer<DiffInput, Differences>;
 
 /** The number of calls of KMS plugins that a comparison can make for each side, to recognize restored objects. */
 const maxPluginCalls = 100;
 
-/** Compares two connections, with a notification that can cancel it. @throws what `runCapability` throws. */
+/**
+ * Compares two connections, with a notification that can cancel it.
+ * @param all True to include Events and Leases.
+ * @throws what `runCapability` throws.
+ */
 export function runComparison(
   services: Services,
   request: ComparisonRequest,
-  input: Pick<DiffInput, 'all' | 'filter' | 'limit' | 'earlier'>,
+  all?: boolean,
 ): Promise<ComparisonAnswer> {
   const codecs = {
     left: valueCodec(services, request.left.connectionId, maxPluginCalls),
@@ -37,20 +40,14 @@ export function runComparison(
   return withWindowHost(services, l10n.t('Comparing keys'), async host => {
     const source = await connectedSource(services.connections, request.right.connectionId);
     const delimiter = delimiterOf(source.configuration);
-    return runCapability(diffCapability, source, { ...input, request, codecs, delimiter }, host);
+    return runCapability(diffCapability, source, { all, limit: 0, request, codecs, delimiter }, host);
   });
 }
 
-/** Like {@link runComparison}, for a command that shows no rows. */
-export async function compare(services: Services, request: ComparisonRequest): Promise<Comparison> {
-  return (await runComparison(services, request, { limit: 0 })).result.comparison;
-}
-
-export function restoreDifferences(
-  services: Services,
-  { request, unlisted, isLimited, right }: Comparison,
+/** Returns some differences for a restoration, with what the comparison could not include. */
+export function comparedKeys(
+  { request, unlisted, isLimited }: Comparison,
   differences: readonly ListedDifference[],
-): Promise<void> {
-  const notes = [unlistedText(unlisted), isLimited && limitedText()];
-  return restoreManyKeys(services, request, { ...request, differences, notes }, right.generation);
+): ComparedKeys {
+  return { ...request, differences, notes: [unlistedText(unlisted), isLimited && limitedText()] };
 }

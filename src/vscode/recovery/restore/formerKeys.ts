@@ -10,6 +10,7 @@ import { readKeyAtRevision } from '#core/keyspace/readKey';
 import { sharedPrefixLength, unitedSpans } from '#core/keyspace/spans';
 import { namespaceOfKey } from '#core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { quoted } from '#report/keyInput';
 import { shownSource } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';
 import { pickWritableConnection } from '../../shared/dialogs/chooseConnection';
@@ -20,8 +21,10 @@ import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow } from '../../shared/targets/selectedRows';
 import { heldValues } from '../../shared/values/heldValues';
+import { findLastValue } from '../../shared/values/openLastValue';
 import { refuseSample } from '../../shared/writes/refuseSample';
-import { compare, restoreDifferences } from '../compare/compare';
+import { comparedKeys, runComparison } from '../compare/compare';
+import { restoreManyKeys } from './restoreManyKeys';
 import { restoreOneKey } from './restoreOneKey';
 
 /**
@@ -66,20 +69,33 @@ async function holdIfCompacted({ connections }: Services, target: KeyTarget, rev
   return held;
 }
 
-/** Restores the selected rows of a tree that shows former keys, after comparing them with the current ones. */
+/**
+ * Restores the selected rows of a tree that shows former keys, after comparing them with the current ones. For a deleted
+ * key of a cluster, it restores the last value.
+ */
 export async function restoreFrom(services: Services, given: unknown, selected: unknown): Promise<void> {
+  const connection = isKeyTarget(given) ? services.connections.find(given.connectionId) : undefined;
+  if (isKeyTarget(given) && connection && !showsFormerKeys(connection)) {
+    const last = await findLastValue(services.connections, given);
+    if (last?.revision !== undefined) {
+      await restoreRevision(services, last, undefined);
+    } else if (last) {
+      void showInformationMessage(l10n.t('{0} exists. Its history has its earlier values.', quoted(last.key)));
+    }
+    return;
+  }
   const { request, key } = (await askRestoration(services, given, selected)) ?? {};
   if (request && key) {
     const reader = await services.connections.reader(request.left.connectionId);
     const leftRevision = request.left.revision ?? (await reader.range({ key, countOnly: true })).revision;
     await restoreOneKey(services, request, { kind: 'changed', key, leftRevision, rightRevision: 0n });
   } else if (request) {
-    const compared = await compare(services, request);
+    const compared = (await runComparison(services, request)).result.comparison;
     const former = compared.listed.filter(({ left }) => left);
     if (former.length + compared.unlisted === 0) {
       void showInformationMessage(l10n.t('There is nothing to restore: all of these keys are as they were.'));
     } else {
-      await restoreDifferences(services, compared, former);
+      await restoreManyKeys(services, request, comparedKeys(compared, former), compared.right.generation);
     }
   }
 }

@@ -5,6 +5,7 @@ import {
   bulkRestoration,
   type ComparedKeys,
   type ComparisonRequest,
+  type RestorationOutcome,
 } from '#capabilities/recovery/index';
 import { withHeldStates } from '#capabilities/source';
 import { isOutage } from '#core/base/errors';
@@ -14,12 +15,13 @@ import { showError } from '../../shared/commandRegistry';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import { showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
-import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/confirmChange';
+import { confirmAndApply } from '../../shared/writes/confirmAndApply';
+import { clusterToChange, type Reported, requireGeneration } from '../../shared/writes/confirmChange';
 import { refuseSample } from '../../shared/writes/refuseSample';
 import { followRestoration } from './restoreCheck';
 
 /**
- * Restores many keys from the left side to the right side, after one question.
+ * Restores many keys from the left side to the right side, after a review.
  * @param generation That of the right side when it was compared. Its revisions say nothing about a different cluster at
  * the same address.
  */
@@ -46,7 +48,20 @@ export async function restoreManyKeys(
   const change = await withCancellableProgress(preparing, (_report, signal) =>
     bulkRestoration(cluster, source, compared, { signal }),
   );
-  const { restored, write, sentence = '' } = (await confirmAndApply(services, cluster, change)) ?? {};
+  const outcome = await confirmAndApply(services, cluster, change);
+  if (outcome) {
+    followManyRestored(services, request, generation, outcome);
+  }
+}
+
+/** Checks whether Kubernetes keeps the restored objects, and offers to finish a restoration that was interrupted. */
+export function followManyRestored(
+  services: Services,
+  request: ComparisonRequest,
+  generation: number | undefined,
+  { restored, write, sentence }: Reported<RestorationOutcome>,
+): void {
+  const { connectionId } = request.right;
   if (!restored) {
     return;
   }

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import { type ChangeControl, noChange } from '#capabilities/clusterChange';
 import { reviewedReplacement } from '#capabilities/search/index';
 import {
   createReplacer,
-  type LeftOut,
   planReplacements,
   type ReplacementRequest,
 } from '#capabilities/search/shared/planReplacements';
@@ -13,17 +13,17 @@ import { prefixRange } from '#core/base/keyRange';
 import { keysText, shortened } from '#report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';
-import { showInformationMessage, showInputBox, withCancellableProgress } from '../../shared/dialogs/dialogs';
-import { reviewReplacements } from '../../shared/replacements/reviewReplacements';
+import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { loadMessageTypes } from '../../shared/values/messageTypeSettings';
-import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/confirmChange';
+import { planAndApply } from '../../shared/writes/confirmAndApply';
+import { clusterToChange } from '../../shared/writes/confirmChange';
 import { isAllSaved } from '../../shared/writes/unsavedKey';
 import type { ValueSearch } from './valueSearch';
 
 /**
  * Replaces what a search has found, also the keys that it does not list because there are too many. The user reviews
- * all changes first. After one question, the values are written, except those that a different client has changed in
+ * all changes first. Then the values are written, except those that a different client has changed in
  * the meantime. Returns true if anything may have been written.
  */
 export async function replaceValues(services: Services, search: ValueSearch): Promise<boolean> {
@@ -75,39 +75,25 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
   }
   // Finding too much costs nothing. Replacing it would change other names, such as DB_HOST for db_host.
   const changes: readonly TextChange[] = [{ query: { ...query, isCaseSensitive: true }, replacement }];
-  const reader = await readableReader(connections, connectionId);
-  const generation = connections.find(connectionId)?.generation;
+  const cluster = await clusterToChange(services, connectionId);
+  const reader = () => readableReader(connections, connectionId);
   const wanted: ReplacementRequest = {
     connectionId,
     changes,
-    messageTypeOf: await loadMessageTypes(reader.etcdPrefixes),
+    messageTypeOf: await loadMessageTypes(cluster.etcdPrefixes),
     source: isAll ? { prefix } : { keys: found },
     isConcerned: key => !search.dismissed.has(hexFromBytes(key)),
     canWrite,
   };
-  const planned = await withCancellableProgress(l10n.t('Preparing the changes'), (report, signal) => {
-    const all = isAll ? (search.progress?.total ?? 0) : found.length;
-    return planReplacements(reader, wanted, {
-      signal,
-      onProgress: read => report({ share: read / Math.max(all, read) }),
-    });
-  });
-  if (planned.count === 0) {
-    void showInformationMessage([nothing, ...caseNotes, ...skippedSentences(planned.kept)].join(' '));
-    return false;
-  }
-  const replacer = await createReplacer(wanted, reader.etcdPrefixes);
-  const apply = async (chosen: LeftOut) => {
-    if (!isSaved()) {
-      return false;
-    }
-    const cluster = await clusterToChange(services, connectionId);
-    requireGeneration(connections, connectionId, generation);
-    const replacements = { planned, wanted, replacer, chosen, reader: () => readableReader(connections, connectionId) };
-    const change = await withCancellableProgress(l10n.t('Checking the new values'), (_report, signal) =>
-      reviewedReplacement(cluster, replacements, { signal }),
-    );
-    return (await confirmAndApply(services, cluster, change)) !== undefined;
+  const replacer = await createReplacer(wanted, cluster.etcdPrefixes);
+  const all = isAll ? (search.progress?.total ?? 0) : found.length;
+  const plan = async ({ signal, progress }: ChangeControl) => {
+    const onProgress = (read: number) => progress?.(read / Math.max(all, read));
+    const planned = await planReplacements(await reader(), wanted, { signal, onProgress });
+    return planned.count === 0
+      ? noChange(nothing, ...caseNotes, ...skippedSentences(planned.kept))
+      : reviewedReplacement(cluster, { planned, wanted, replacer, reader }, { signal });
   };
-  return reviewReplacements(services, { connectionId, title, planned, replacer, apply });
+  const planning = { title: l10n.t('Preparing the changes'), plan };
+  return (await planAndApply(services, cluster, planning, { canApply: isSaved })) !== undefined;
 }

@@ -17,3 +17,25 @@ export async function showPreview(text: string, title: string): Promise<void> {
     provider.dispose();
   }
 }
+
+let diffs = 0;
+
+/** Shows two such texts in the diff editor, beside the page that has the focus. */
+export async function showPreviewDiff(
+  texts: Readonly<Record<'before' | 'after' | 'ending', string>>,
+  title: string,
+): Promise<void> {
+  const query = String(++diffs);
+  const sides = ['before', 'after'] as const;
+  const uris = sides.map(side => vscode.Uri.from({ scheme: previewScheme, path: `${side}.${texts.ending}`, query }));
+  const provider = vscode.workspace.registerTextDocumentContentProvider(previewScheme, {
+    provideTextDocumentContent: uri =>
+      uri.query === query ? texts[uri.path.startsWith('before') ? 'before' : 'after'] : undefined,
+  });
+  try {
+    const options = { preview: true, preserveFocus: true, viewColumn: vscode.ViewColumn.Beside };
+    await vscode.commands.executeCommand('vscode.diff', ...uris, title, options);
+  } finally {
+    provider.dispose();
+  }
+}

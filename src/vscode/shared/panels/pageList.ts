@@ -1,6 +1,8 @@
 /** The pages about a connection, which share one tab. */
+
 import * as l10n from '@vscode/l10n';
 import type { CapabilityName } from '#capabilities/index';
+import { isPartlyReadable } from '#capabilities/sourceGaps';
 import { isCluster, sourceKind } from '#core/connections/connectionConfiguration';
 import type { CommandName } from '#manifest/commands';
 import type { Navigation } from '#protocol/navigation';
@@ -22,6 +24,8 @@ export interface PageEntry {
 
 const isEtcd = (connection: Connection) => isCluster(connection) && !isKine(connection);
 const isSnapshot = (connection: Connection) => sourceKind(connection) === 'snapshot';
+/** A user who can read only the prefix of an application has nothing to audit. */
+const mayReadSecrets = ({ source }: Connection) => !isPartlyReadable(source) || (source?.etcdPrefixes?.size ?? 0) > 0;
 
 /** The pages, in the order of their links. */
 const pages = {
@@ -34,7 +38,12 @@ const pages = {
   },
   dashboard: { place: 'strip', label: () => l10n.t('Members'), command: 'showDashboard', applies: isEtcd },
   healthCheck: { place: 'strip', label: () => l10n.t('Health'), command: 'runHealthCheck', applies: isCluster },
-  encryptionAudit: { place: 'strip', label: () => l10n.t('Encryption'), command: 'auditEncryption' },
+  encryptionAudit: {
+    place: 'strip',
+    label: () => l10n.t('Encryption'),
+    command: 'auditEncryption',
+    applies: mayReadSecrets,
+  },
   history: { place: 'strip', label: () => l10n.t('History'), command: 'showHistory' },
   space: { place: 'strip', label: () => l10n.t('Space'), command: 'analyzeSpace' },
   backups: { place: 'strip', label: () => l10n.t('Backups'), command: 'checkBackups', applies: isCluster },
@@ -119,4 +128,4 @@ export function navigationOf(
  * Also the names of the panels' bundles in dist/media, except for reports, which share one. The report of a capability
  * that is not listed as a page gets a separate tab.
  */
-export type PanelName = PageName | CapabilityName | 'secretData' | 'table' | 'watch';
+export type PanelName = PageName | CapabilityName | 'review' | 'secretData' | 'table' | 'watch';

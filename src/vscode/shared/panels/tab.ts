@@ -5,10 +5,11 @@
  * A connection has one such tab for all pages of pageList.ts, until the user moves a page to the side. A page that is
  * open stays in its tab. A new page goes to the tab that has asked for it, otherwise to the oldest one.
  */
+
 import * as vscode from 'vscode';
 import { isRecord } from '#core/base/collections';
 import { commands } from '#manifest/commands';
-import { panels } from '#manifest/ids';
+import { panels, reviewPanel } from '#manifest/ids';
 import { moveAsideMessage, navigateMessage, type PagePlace } from '#protocol/navigation';
 import type { Services } from '../services';
 import { openTabs } from './openTabs';
@@ -79,7 +80,8 @@ export class Tab {
     }
     const type = panels[name === 'secretData' || name === 'table' || name === 'watch' ? name : 'pages'];
     const place = { viewColumn: vscode.ViewColumn.Active, preserveFocus };
-    return new Tab(services, connectionId, createWebviewPanel(services, type, title, place));
+    const created = createWebviewPanel(services, name === 'review' ? reviewPanel : type, title, place);
+    return new Tab(services, connectionId, created);
   }
 
   /** False for a watch, a table and other panels that keep a tab to themselves. */

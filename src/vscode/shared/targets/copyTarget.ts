@@ -6,13 +6,9 @@ import type { KeysRow } from './selectedRows';
 export interface CopyTarget {
   /** Keys and directories of one connection. */
   readonly rows: readonly KeysRow[];
-  /** The revision at which they are read; absent for the keys that the tree shows. */
-  readonly revision?: bigint;
   /** The connection to write to. */
   readonly to: string;
   readonly mapping: PrefixMapping;
-  /** What the user must know before. */
-  readonly notes?: readonly string[];
 }
 
 export function isCopyTarget(value: unknown): value is CopyTarget {

@@ -9,7 +9,8 @@ import type { DocumentTarget } from './keyUri';
  * documents of a key alike. Undefined for the document that can be edited, which is named like a file.
  */
 export function titleOfDocument({ key, revision, format }: DocumentTarget): string | undefined {
-  if (revision === undefined && format === undefined) {
+  // The name of a file would show the escape of a percent sign.
+  if (revision === undefined && format === undefined && !lastSegment(key).includes('%')) {
     return undefined;
   }
   const title = nameOfDocument({ key, revision });

@@ -18,9 +18,24 @@ import { uriFromKey } from '../targets/keyUri';
  */
 export async function openLastValue(
   connections: Connections,
-  { connectionId, key }: KeyTarget,
+  target: KeyTarget,
   options: vscode.TextDocumentShowOptions,
 ): Promise<void> {
+  const last = await findLastValue(connections, target);
+  if (last) {
+    const label = last.revision === undefined ? undefined : l10n.t('{0} (deleted)', nameOfDocument({ key: last.key }));
+    await vscode.commands.executeCommand('vscode.open', uriFromKey(last, last), options, label);
+  }
+}
+
+/**
+ * Returns a deleted key with the revision of its last value, or without one if it exists again. Says why if there is none.
+ * @throws EtcdscopeError whatever connecting and reading throw.
+ */
+export async function findLastValue(
+  connections: Connections,
+  { connectionId, key }: KeyTarget,
+): Promise<KeyTarget | undefined> {
   const { store, configuration } = await connectedSource(connections, connectionId);
   const title = l10n.t('Looking for the last value of {0}', quoted(key));
   const history =
@@ -38,11 +53,8 @@ export async function openLastValue(
         )
       : l10n.t("'{key}' does not exist in '{name}'", names);
     void offerCommands(showInformationMessage, message, [l10n.t('Show History'), commands.showHistory, target]);
-    return;
+    return undefined;
   }
   // The key can have been created again since it was found to be deleted.
-  const isDeleted = last !== history?.revisions.at(-1);
-  const uri = uriFromKey(target, isDeleted ? { revision: last.readRevision } : {});
-  const label = isDeleted ? l10n.t('{0} (deleted)', nameOfDocument(target)) : undefined;
-  await vscode.commands.executeCommand('vscode.open', uri, options, label);
+  return last === history?.revisions.at(-1) ? target : { ...target, revision: last.readRevision };
 }

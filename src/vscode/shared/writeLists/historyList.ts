@@ -38,6 +38,8 @@ export interface HistoryList<Line extends ListLine = ListLine> extends Disposabl
   draw(line: Line): Omit<HistoryRow, 'fold' | 'isInFold'> & { readonly folded?: number };
   details(line: Line): Promise<DetailsView | undefined>;
   act(line: Line, action: LineAction): Promise<void>;
+  /** Reverts the writes of several lines. Absent if the lines are no writes. */
+  revert?(lines: readonly Line[]): Promise<void>;
   summarize(): ListSummary;
   /** Runs a button of the summary. */
   press(id: string): Promise<void>;

@@ -3,7 +3,7 @@ import { keyDeletion } from '#capabilities/keys/shared/deletionChanges';
 import type { KeyValue } from '#core/base/keyValue';
 import { keyText } from '#core/keyspace/keyText';
 import type { Services } from '../services';
-import { confirmAndApply } from './confirmChange';
+import { confirmAndApply } from './confirmAndApply';
 
 /**
  * Maximum length in characters of a line that a dialog shows completely. It cuts off longer text that it cannot wrap.

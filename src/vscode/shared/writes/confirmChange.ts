@@ -4,17 +4,10 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import type {
-  ApplyContext,
-  ChangeControl,
-  ChangeOutcome,
-  ChangeQuestion,
-  ClusterChange,
-} from '#capabilities/clusterChange';
+import type { ApplyContext, ChangeControl, ChangeOutcome, ChangeQuestion } from '#capabilities/clusterChange';
 import type { ChangedCluster } from '#capabilities/keys/shared/changedCluster';
 import { mayBeProduction } from '#capabilities/protection';
 import type { ClusterSource } from '#capabilities/source';
-import { presentItems } from '#core/base/collections';
 import { EtcdscopeError, isOutage } from '#core/base/errors';
 import type { KeyRange } from '#core/base/keyRange';
 import { shortenedKey } from '#report/keyInput';
@@ -22,11 +15,11 @@ import { grantWriter } from '#sources/protection/admitChange';
 import { showError } from '../commandRegistry';
 import { connectedCluster } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
-import { requireWritable, requireWriteAccess } from '../connections/writePermissions';
+import { requireWriteAccess } from '../connections/writePermissions';
 import { confirmByTyping } from '../dialogs/confirmation';
-import { showInformationMessage, showQuickPick, showWarningMessage, withCancellableProgress } from '../dialogs/dialogs';
+import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
-import { previewOfPlan } from './previewPlan';
+import { listDialogLines } from './questionLines';
 import type { RecentWrite } from './recentWrites';
 
 /**
@@ -80,67 +73,31 @@ export interface AskOptions {
   readonly skipsDialog?: boolean;
   /** The first lines of the dialog. */
   readonly intro?: readonly string[];
-  /**
-   * Shows all changes in an editor. Returns the text of a notification that repeats the question, because a dialog
-   * would cover the editor. By default, it shows the rows of the plan.
-   */
-  readonly preview?: () => Promise<string>;
+  /** True if the user has already answered the question, so that only what must be typed is asked for. */
+  readonly isReviewed?: boolean;
 }
 
-/**
- * Asks a question, and for the text that must be typed. Returns the change or the alternative that the user has
- * confirmed.
- * @param last One more choice. Enter chooses the first.
- */
-export async function confirmed<Question extends ChangeQuestion & { readonly alternatives?: readonly Question[] }>(
-  change: Question,
-  { skipsDialog = false, intro = [], preview = previewOfPlan(change) }: AskOptions = {},
-  last?: NoInfer<Question>,
-): Promise<Question | undefined> {
-  const choices = presentItems([...(change.alternatives ?? []), change, last || undefined]);
-  const labels = choices.map(({ confirmLabel }) => confirmLabel);
-  const lines = change.consequences.flatMap(({ title, items = [] }, index) =>
-    presentItems([
-      index > 0 && `${title}:`,
-      ...items.map(item => item.map(part => (typeof part === 'string' ? part : Object.values(part))).join('')),
-    ]),
-  );
-  const show = l10n.t('Show Changes');
-  const options = { modal: true, detail: [...intro, ...lines].join('\n') };
-  // The preview must not push a choice off the buttons.
-  const hasRoom = labels.length !== maxButtons;
-  let answer =
-    skipsDialog && !change.hasHazards
-      ? change.confirmLabel
-      : await askWithFewButtons(change, options, presentItems([...labels, preview && hasRoom && show]));
-  if (preview && answer === show) {
-    answer = await showInformationMessage(await preview(), ...labels);
-  }
-  const chosen = choices.find(({ confirmLabel }) => confirmLabel === answer);
-  const { question: title = '', mustType: expected, typingPrompt: prompt = '' } = chosen ?? {};
-  return expected === undefined || (await confirmByTyping({ title, prompt, expected })) ? chosen : undefined;
-}
-
-/** Beside Cancel. A native dialog with more buttons is hard to read. */
-const maxButtons = 3;
-
-/**
- * Shows a dialog. If it has too many choices, only the default and the main one get a button, and a list has the
- * others.
- */
-async function askWithFewButtons(
-  { question, confirmLabel }: ChangeQuestion,
-  options: { readonly modal: boolean; readonly detail: string },
-  labels: readonly string[],
+/** Shows the dialog of a question. Returns the button that the user has chosen. Enter chooses that of the question. */
+export async function askInDialog(
+  change: ChangeQuestion,
+  { skipsDialog = false, isReviewed = false, intro = [] }: AskOptions,
+  others: readonly string[] = [],
 ): Promise<string | undefined> {
-  if (labels.length <= maxButtons) {
-    return showWarningMessage(question, options, ...labels);
+  const { question, confirmLabel, hasHazards } = change;
+  if (isReviewed || (skipsDialog && !hasHazards)) {
+    return confirmLabel;
   }
-  const buttons = labels.filter((label, index) => index === 0 || label === confirmLabel);
-  const more = l10n.t('Show More Choices…');
-  const answer = await showWarningMessage(question, options, ...buttons, more);
-  const others = labels.filter(label => !buttons.includes(label)).map(label => ({ label }));
-  return answer === more ? (await showQuickPick(others, { title: question }))?.label : answer;
+  const detail = listDialogLines(change, intro).lines.join('\n');
+  return showWarningMessage(question, { modal: true, detail }, confirmLabel, ...others);
+}
+
+/** Asks a question, and for the text that must be typed. Returns true if the user has confirmed both. */
+export async function confirmed(change: ChangeQuestion, options: AskOptions = {}): Promise<boolean> {
+  const { question: title, mustType: expected, typingPrompt: prompt = '' } = change;
+  return (
+    (await askInDialog(change, options)) === change.confirmLabel &&
+    (expected === undefined || (await confirmByTyping({ title, prompt, expected })))
+  );
 }
 
 /** Carries out a change that the user has confirmed. */
@@ -187,46 +144,15 @@ export interface ChangeOptions extends AskOptions {
   readonly afterWrite?: () => Promise<void>;
   /** True if the caller shows a successful outcome and its Undo, instead of a notification. */
   readonly isQuiet?: boolean;
+  /** True if the caller shows any outcome, with Retry and Undo. */
+  readonly isShown?: boolean;
 }
 
 /** An outcome, with its entry in the list for Undo. */
 export type Reported<Outcome> = Outcome & { readonly write: RecentWrite | undefined };
 
-/**
- * Asks, carries out a change, and says what was done, with a button that undoes it. Returns undefined if there is
- * nothing to do, or if the user declines.
- * @throws EtcdscopeError `auth.permissionDenied` before the question, and whatever `apply` throws.
- */
-export async function confirmAndApply<Outcome extends ChangeOutcome>(
-  services: Services,
-  cluster: ChangedCluster,
-  change: ClusterChange<Outcome>,
-  options: ChangeOptions = {},
-): Promise<Reported<Outcome> | undefined> {
-  const { override } = change;
-  const askOverride = async () => override && confirmAndApply(services, cluster, await override.plan(), options);
-  if (!change.apply) {
-    if (override) {
-      return (await showWarningMessage(change.question, { modal: true }, override.label)) ? askOverride() : undefined;
-    }
-    void showInformationMessage(change.question);
-    return undefined;
-  }
-  await requireWritable(services.connections, cluster.configuration.id, change.keys ?? []);
-  const offer = override && { question: '', confirmLabel: override.label, consequences: [] };
-  const chosen = await confirmed(change, options, offer);
-  const { apply, task } = chosen ?? {};
-  if (!apply) {
-    return chosen && askOverride();
-  }
-  const outcome = await withTask(task, withWriter(services.connections, apply, chosen));
-  if (outcome.changedQuestion) {
-    return confirmAndApply(services, cluster, outcome.changedQuestion as ClusterChange<Outcome>, options);
-  }
-  return { ...outcome, write: await report(services, cluster, { task, outcome }, options) };
-}
-
-function withTask<Outcome>(task: string | undefined, apply: ConfirmedChange<Outcome>): Promise<Outcome> {
+/** Carries out a change, with a notification that can cancel it if it has a task. */
+export function withTask<Outcome>(task: string | undefined, apply: ConfirmedChange<Outcome>): Promise<Outcome> {
   return task === undefined
     ? apply({})
     : withCancellableProgress(task, (show, signal) => apply({ signal, progress: share => show({ share }) }));
@@ -237,11 +163,12 @@ interface Applied {
   readonly outcome: ChangeOutcome;
 }
 
-async function report(
+/** Records an outcome, and says what was done. Returns its entry in the list for Undo. */
+export async function reportOutcome(
   services: Services,
   cluster: ChangedCluster,
   applied: Applied,
-  { calledOn, afterWrite, isQuiet }: ChangeOptions = {},
+  { calledOn, afterWrite, isQuiet, isShown }: ChangeOptions = {},
 ): Promise<RecentWrite | undefined> {
   const { level, sentence, note, logLine, changed = [], undo, resume } = applied.outcome;
   const { id: connectionId } = cluster.configuration;
@@ -258,7 +185,11 @@ async function report(
   await afterWrite?.();
   const recentWrites = await services.recentWrites();
   const write = undo && { connectionId, generation: cluster.generation, sentence, ...undo };
-  if (resume) {
+  if (isShown) {
+    if (write) {
+      recentWrites.add(write);
+    }
+  } else if (resume) {
     offerRest(services, cluster, applied, write).catch(error => showError(services, error));
   } else if (write && level === 'good' && isQuiet) {
     recentWrites.add(write);
@@ -280,28 +211,51 @@ async function report(
 async function offerRest(
   services: Services,
   cluster: ChangedCluster,
-  { task, outcome: { sentence, resume } }: Applied,
+  { task, outcome }: Applied,
   write: RecentWrite | undefined,
 ): Promise<void> {
+  const { sentence } = outcome;
   const retry = l10n.t('Retry');
   const recentWrites = await services.recentWrites();
   const ask = () => (write ? recentWrites.announce(write, undefined, retry) : showInformationMessage(sentence, retry));
-  // `take` fails if the user has undone the write, in which case nothing is left to continue.
-  while (resume && (await ask()) === retry && (!write || recentWrites.take(write))) {
+  while ((await ask()) === retry) {
     try {
-      await report(services, cluster, {
-        task,
-        outcome: await withTask(task, withWriter(services.connections, resume)),
-      });
+      const resumed = await withTask(task, control => resumeChange(services, outcome, write, control));
+      if (resumed) {
+        await reportOutcome(services, cluster, { task, outcome: resumed });
+      }
       return;
     } catch (error) {
-      // The retry has written nothing, so the earlier write is offered for Undo again.
       if (!isOutage(error)) {
-        if (write) {
-          recentWrites.add(write);
-        }
         throw error;
       }
+      // The next question offers it again.
+      recentWrites.take(write);
     }
+  }
+}
+
+/**
+ * Continues a change that an outage has interrupted. Returns undefined if the user has undone its write, so that nothing
+ * is left to continue.
+ */
+export async function resumeChange(
+  services: Services,
+  { resume }: ChangeOutcome,
+  write: RecentWrite | undefined,
+  control: ChangeControl,
+): Promise<ChangeOutcome | undefined> {
+  const recentWrites = await services.recentWrites();
+  if (!resume || (write && !recentWrites.take(write))) {
+    return undefined;
+  }
+  try {
+    return await withWriter(services.connections, resume)(control);
+  } catch (error) {
+    // The retry has written nothing, so the earlier write can still be undone.
+    if (write) {
+      recentWrites.add(write);
+    }
+    throw error;
   }
 }

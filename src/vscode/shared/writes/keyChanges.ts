@@ -1,6 +1,7 @@
 import { Emitter } from '#core/base/emitter';
 import { throwUnless } from '#core/base/errors';
 import type { KeyRange } from '#core/base/keyRange';
+import type { MoveRequest } from '#core/writes/changeJournal';
 
 export interface KeyChange extends KeyRange {
   readonly connectionId: string;
@@ -11,6 +12,8 @@ export interface KeyChange extends KeyRange {
    * open.
    */
   readonly isByOtherClient?: boolean;
+  /** Set if keys have got new names. Some of those that it names can have kept theirs. */
+  readonly move?: MoveRequest;
 }
 
 /** Changes that this window made or noticed, so that the tree and open documents update immediately. */

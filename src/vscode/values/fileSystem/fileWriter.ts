@@ -50,6 +50,8 @@ interface SavedText {
   readonly isFromDocument: boolean;
 }
 
+export type StoredText = Pick<SavedText, 'result' | 'generation'>;
+
 export interface WriteOptions {
   readonly create: boolean;
   readonly overwrite: boolean;
@@ -64,6 +66,8 @@ export class FileWriter extends DisposableOwner {
   private readonly statsAfterSave = new StatsAfterSave();
   /** Documents being saved that show a different text than their key has. */
   private readonly readAfterSave = new Set<string>();
+  /** Documents whose texts are already stored, while VS Code saves them. */
+  private readonly stored = new Map<string, StoredText>();
 
   constructor(
     private readonly services: Services,
@@ -86,6 +90,17 @@ export class FileWriter extends DisposableOwner {
     return this.statsAfterSave.take(uri.toString());
   }
 
+  /** Ends the unsaved changes of a document whose text is stored. Only a save does that, and this one writes nothing. */
+  async markSaved(document: vscode.TextDocument, text: StoredText): Promise<void> {
+    const id = document.uri.toString();
+    this.stored.set(id, text);
+    try {
+      await document.save();
+    } finally {
+      this.stored.delete(id);
+    }
+  }
+
   /** @throws vscode.FileSystemError, and whatever {@link DocumentSaver.save} throws. */
   async write(uri: vscode.Uri, content: Uint8Array, { create, overwrite }: WriteOptions): Promise<void> {
     const id = uri.toString();
@@ -98,6 +113,10 @@ export class FileWriter extends DisposableOwner {
     }
     // Must run before the first `await`: after that, the document can have been reloaded and show a different text.
     let origin = this.originOf(id, content);
+    const stored = this.stored.get(id);
+    if (stored) {
+      return this.afterSave(uri, { ...target, entry }, { ...stored, content, isFromDocument: true });
+    }
     const document = findOpenDocument(id);
     if (origin && document) {
       this.automaticSaves.refuse(document);
@@ -134,8 +153,8 @@ export class FileWriter extends DisposableOwner {
   }
 
   /**
-   * Saving a document is a confirmation, because its editor shows that the cluster is production. Pasting a file into
-   * the Explorer is none, and neither is a save to a cluster that could not be identified.
+   * The save of a document has its own question, which shows what changes. A name must be typed for a file that is
+   * pasted into the Explorer, and for a save to a cluster that could not be identified.
    * @param wasAsked True if a command has asked already.
    * @returns The cluster as the user has confirmed it.
    * @throws vscode.FileSystemError if the user declines, and as `Connections.requireChangeable` and
@@ -167,10 +186,7 @@ export class FileWriter extends DisposableOwner {
    * the saver asks before it overwrites anything. This applies only to the text of a document: other writes do not ask
    * the user, so they fail.
    */
-  private async save(
-    request: SaveRequest,
-    confirmed: ClusterSource,
-  ): Promise<Pick<SavedText, 'result' | 'generation'>> {
+  private async save(request: SaveRequest, confirmed: ClusterSource): Promise<StoredText> {
     const { connections } = this.services;
     const { connectionId } = request.target;
     const { saver } = this.parts;

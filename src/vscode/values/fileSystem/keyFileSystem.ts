@@ -12,7 +12,7 @@ import { fileContentOf, findTarget, isReadByEditor, statOf } from './fileOfKey';
 import { fileReader, offerToConnect, requireConsent, waitForConnection } from './fileReader';
 import { explainUnreadable, fileSystemError } from './fileSystemError';
 import type { KeyFileSystemParts } from './fileSystemParts';
-import { FileWriter, type WriteOptions } from './fileWriter';
+import { FileWriter, type StoredText, type WriteOptions } from './fileWriter';
 import { isDirectory, readDirectory } from './keyDirectory';
 import type { LoadedFileSystem } from './lazyFileSystem';
 
@@ -67,6 +67,11 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
   /** Reports files as changed, see {@link fireChanges}. */
   reload(files: readonly { readonly uri: vscode.Uri }[]): void {
     this.fireChanges(files.map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })));
+  }
+
+  /** See {@link FileWriter.markSaved}. */
+  markSaved(document: vscode.TextDocument, text: StoredText): Promise<void> {
+    return this.writer.markSaved(document, text);
   }
 
   stat(uri: vscode.Uri): Promise<vscode.FileStat> {

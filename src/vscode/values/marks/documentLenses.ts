@@ -112,12 +112,12 @@ function commandForExternalChange(uri: vscode.Uri, externalChange: ExternalChang
     title:
       externalChange.kind === 'leaseEnded'
         ? l10n.t('$(warning)\u00a0Deleted; its lease has ended · Show History')
-        : l10n.t('$(warning)\u00a0Deleted · Show History'),
+        : l10n.t('$(warning)\u00a0Deleted · Restore…'),
     tooltip:
       externalChange.kind === 'leaseEnded'
         ? l10n.t('The key no longer exists, and its lease has expired or was revoked')
         : l10n.t('The key no longer exists'),
-    command: commands.showHistory,
+    command: externalChange.kind === 'leaseEnded' ? commands.showHistory : commands.restoreFrom,
     arguments: [{ connectionId, key }],
   };
 }

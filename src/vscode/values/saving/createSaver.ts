@@ -1,31 +1,28 @@
 import * as l10n from '@vscode/l10n';
-import { mayBeProduction } from '#capabilities/protection';
 import { brokenSentence } from '#capabilities/values/index';
 import type { DocumentText } from '#capabilities/values/shared/encodeDocument';
-import type { WriteReview } from '#capabilities/values/shared/reviewWrites';
 import type { EtcdscopeError } from '#core/base/errors';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { findOneLineJson } from '#core/values/plainJson';
 import { textOfMessageInThread } from '#core/values/textThread';
 import { decodeContent } from '#core/values/unpackValue';
 import { shortenedKey } from '#report/keyInput';
-import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { loadMessageType } from '../../shared/values/messageTypeSettings';
 import { toEncoding } from '../../shared/values/textEncoding';
-import { confirmObjection } from '../../shared/writes/confirmObjection';
 import { createAskToReplace } from './askToReplace';
 import { EncryptionChooser } from './chooseEncryption';
+import { createConfirmSave } from './confirmSave';
 import { DocumentSaver } from './documentSaver';
-import { bypassLines, connectionLineOf } from './saveLines';
-import { SaveWarning } from './saveWarning';
+import { connectionLineOf } from './saveLines';
+import type { DocumentSaverOptions } from './saveRequest';
 
 /** Creates the saver of this window with its questions to the user. */
-export function createSaver({ atRest, connections, log, storage }: Services): DocumentSaver {
-  const warning = new SaveWarning(connections, storage);
+export function createSaver(services: Services, replaced: Partial<DocumentSaverOptions> = {}): DocumentSaver {
+  const { atRest, connections, log } = services;
   const chooser = new EncryptionChooser(connections);
   return new DocumentSaver({
     askToReplace: createAskToReplace(connections, error => log.error('Reloading a document', error)),
@@ -34,32 +31,9 @@ export function createSaver({ atRest, connections, log, storage }: Services): Do
     presumeForm,
     chooseEncryption: (target, change) => chooser.choose(target, change),
     confirmBrokenText: (target, error) => confirmBrokenText(connections, target, error),
-    confirmWrite: async (target, review, accepted) => {
-      const { connectionId, key } = target;
-      const { configuration } = await connectedSource(connections, connectionId);
-      const needsWarning = review.isKubernetes && !review.objection && warning.isNeeded(target);
-      // One question covers the first change and the warning, except in production.
-      const lines = needsWarning && !mayBeProduction(configuration) ? bypassLines(key, review.remarks) : undefined;
-      const wasAsked = await connections.allowChanges(connectionId, lines);
-      if (wasAsked && lines) {
-        warning.skip(target);
-      } else if (needsWarning) {
-        await warning.ask(target, review.remarks);
-      }
-      const objections = listObjections(review).filter(objection => !accepted.has(objection));
-      if (objections.length > 0) {
-        await confirmObjection(configuration, key, review);
-      }
-      for (const objection of objections) {
-        accepted.add(objection);
-      }
-    },
+    confirmWrite: createConfirmSave(services),
+    ...replaced,
   });
-}
-
-function listObjections({ objection, remarks }: WriteReview): readonly string[] {
-  const reasons = remarks.filter(({ level }) => level === objection).map(({ sentence }) => sentence);
-  return objection ? [objection, ...reasons] : [];
 }
 
 /**

@@ -20,7 +20,8 @@ import { type DocumentSaverOptions, keyFacts, type SaveRequest, type SaveResult 
 
 /** What the user has answered during one save. A later attempt does not ask again. */
 interface Answers {
-  readonly objections: Set<string>;
+  /** Undefined if the caller reviews the value. */
+  readonly objections: Set<string> | undefined;
   /** By the providers and the names of both keys. */
   readonly encryption: Map<string, Promise<'current' | 'next'>>;
 }
@@ -41,22 +42,38 @@ export class DocumentSaver {
     const edit = new PendingEdit(request, reader, this.options);
     const answers: Answers = { objections: new Set(), encryption: new Map() };
     for (let attempt = 1; attempt <= maxWriteAttempts; attempt++) {
-      const result = await this.attempt(request, { edit, answers }, reader, writer);
-      if (result) {
+      const result = await this.plan(request, { edit, answers }, reader);
+      if (result.kind !== 'written') {
         return result;
+      }
+      const { keyValue, before } = result;
+      const put = await writer
+        .put(keyValue.key, keyValue.value, expectedState(before))
+        .catch(error => void throwUnless(error, 'key.conflict'));
+      if (put) {
+        return { ...result, keyValue: written(keyValue.key, keyValue.value, put.revision, before) };
       }
       await pauseAfterConflict(attempt);
     }
     throw new EtcdscopeError('key.conflict', { ...keyFacts(request.target), reason: 'busy' });
   }
 
-  /** Reads, merges, validates and writes once. Returns undefined if a different client wrote in between. */
-  private async attempt(
-    { target, mayCreate, mayReplace }: SaveRequest,
+  /**
+   * Returns what {@link save} would write now, without its revision. The caller reviews the value.
+   * @throws as `save` does.
+   */
+  prepare(request: SaveRequest, reader: KeyspaceReader): Promise<SaveResult> {
+    const answers = { objections: undefined, encryption: new Map() };
+    return this.plan(request, { edit: new PendingEdit(request, reader, this.options), answers }, reader);
+  }
+
+  /** Reads, merges and validates once. A result of the kind `written` has yet to be written. */
+  private async plan(
+    request: SaveRequest,
     { edit, answers }: { readonly edit: PendingEdit; readonly answers: Answers },
     reader: KeyspaceReader,
-    writer: Pick<KeyWriter, 'put'>,
-  ): Promise<SaveResult | undefined> {
+  ): Promise<SaveResult> {
+    const { target, mayCreate, mayReplace } = request;
     const { key } = target;
     const { atRest, confirmWrite } = this.options;
     const { keyValues, revision: readAt } = await reader.range({ key });
@@ -81,18 +98,17 @@ export class DocumentSaver {
     if (opened && equalBytes(opened.plaintext, await withGeneration(plaintext))) {
       return { kind: 'same', keyValue: current, textValue };
     }
-    // Which key encrypts the value is a later question. An encrypted value can always keep the key that it has.
-    const sealed = await atRest.seal(target, plaintext, replaces && { replaces, keepsKey: true });
-    const write = { key, value: sealed.value, before: current };
-    const review = await reviewWrites({ reader, atRest, connectionId, etcdPrefixes }, [write], { origin: 'edited' });
-    await confirmWrite(target, review, answers.objections);
+    if (answers.objections) {
+      // Which key encrypts the value is a later question. An encrypted value can always keep the key that it has.
+      const sealed = await atRest.seal(target, plaintext, replaces && { replaces, keepsKey: true });
+      const write = { key, value: sealed.value, before: current };
+      const review = await reviewWrites({ reader, atRest, connectionId, etcdPrefixes }, [write], { origin: 'edited' });
+      await confirmWrite(request, write, review, answers.objections);
+    }
     // The record has the time of the edit, and the questions above can stay open for minutes.
     const recorded = await recordEdit(key, opened?.plaintext, plaintext, etcdPrefixes);
     const value = await this.seal(target, await withGeneration(recorded), replaces, answers);
-    const put = await writer
-      .put(key, value, expectedState(current))
-      .catch(error => void throwUnless(error, 'key.conflict'));
-    return put && { kind: 'written', keyValue: written(key, value, put.revision, current), before: current, textValue };
+    return { kind: 'written', keyValue: written(key, value, 0n, current), before: current, textValue };
   }
 
   /**

@@ -56,6 +56,12 @@ export type SaveResult =
   /** The user changed nothing, and the store has a newer value. Nothing was written. */
   | { readonly kind: 'outdated' };
 
+/** What a save is about to write. */
+export interface SavedWrite {
+  readonly value: Uint8Array;
+  readonly before: KeyValue | undefined;
+}
+
 export interface DocumentSaverOptions {
   readonly askToReplace: AskToReplace;
   readonly toEncoding?: EncodeTools['toEncoding'];
@@ -78,11 +84,11 @@ export interface DocumentSaverOptions {
    */
   confirmBrokenText(target: KeyTarget, error: EtcdscopeError): Promise<void>;
   /**
-   * Asks the user before a write that the API server would refuse, and before the first one that bypasses it.
+   * Asks the user before a write to production, one with problems, and the first one that bypasses the API server.
    * @param accepted The objections that the user has accepted during this save. The function adds to them.
    * @throws EtcdscopeError `cancelled` if they decline.
    */
-  confirmWrite(target: KeyTarget, review: WriteReview, accepted: Set<string>): Promise<void>;
+  confirmWrite(request: SaveRequest, write: SavedWrite, review: WriteReview, accepted: Set<string>): Promise<void>;
 }
 
 /** Returns the facts by which an error names a key. */

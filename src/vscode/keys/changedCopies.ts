@@ -1,73 +1,44 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ChangedCopies } from '#capabilities/keys/shared/keyMoves';
-import { createReplacer, planReplacements, reviewedCopies } from '#capabilities/search/shared/planReplacements';
+import { createReplacer, planReplacements } from '#capabilities/search/shared/planReplacements';
 import type { TextChange } from '#capabilities/search/shared/replaceInValue';
 import { skippedSentences } from '#capabilities/search/shared/skippedValues';
-import { concatBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
 import { keyText } from '#core/keyspace/keyText';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import { readableReader } from '../shared/connections/connectedSource';
-import { showInformationMessage, showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
-import { reviewReplacements } from '../shared/replacements/reviewReplacements';
+import { showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { loadMessageTypes } from '../shared/values/messageTypeSettings';
-import { requireGeneration } from '../shared/writes/confirmChange';
 import { parsePairs, suggestedPair } from './replacementPairs';
 
 /**
- * Copies all keys with a prefix. The user can replace texts in the values of the copies, such as the name of the
- * environment, and reviews these changes first.
- * @param copy asks and copies. Returns false if the user declines.
+ * Asks for texts to replace in the copies of a directory, such as the name of the environment. Returns undefined if the
+ * user closes the input box.
  */
-export async function duplicateDirectory(
-  services: Services,
+export async function askChangedCopies(
+  { connections }: Services,
   connectionId: string,
   { from, to }: MoveRequest,
-  copy: (changed?: ChangedCopies) => Promise<boolean>,
-): Promise<void> {
-  const { connections } = services;
+): Promise<{ readonly changed?: ChangedCopies } | undefined> {
   const changes = await askChanges(from, to);
-  if (!changes) {
-    return;
-  }
-  if (changes.length === 0) {
-    await copy();
-    return;
+  if (!changes?.length) {
+    return changes && {};
   }
   const reader = await readableReader(connections, connectionId);
-  const generation = connections.find(connectionId)?.generation;
-  const request = {
-    connectionId,
-    changes,
-    source: { prefix: from },
-    messageTypeOf: await loadMessageTypes(reader.etcdPrefixes),
-  };
-  const planned = await withCancellableProgress(l10n.t('Preparing the changes'), (_report, signal) =>
+  const messageTypeOf = await loadMessageTypes(reader.etcdPrefixes);
+  const request = { connectionId, changes, source: { prefix: from }, messageTypeOf };
+  const { count, kept } = await withCancellableProgress(l10n.t('Preparing the changes'), (_report, signal) =>
     planReplacements(reader, request, { signal }),
   );
-  const notes = skippedSentences(planned.kept);
-  if (planned.count === 0) {
-    void showInformationMessage([l10n.t('No value has the text to replace.'), ...notes].join(' '));
-    await copy();
-    return;
-  }
   const replacer = await createReplacer(request, reader.etcdPrefixes);
-  await reviewReplacements(services, {
-    connectionId,
-    title: l10n.t('Replace in Copies'),
-    planned,
-    replacer,
-    newName: key => concatBytes(to, key.subarray(from.length)),
-    apply: async leftOut => {
-      requireGeneration(connections, connectionId, generation);
-      return copy({
-        rewrite: reviewedCopies(planned, replacer, leftOut),
-        count: planned.count - [...leftOut.values()].filter(places => places === 'all').length,
-        notes,
-      });
-    },
-  });
+  const rewrite: ChangedCopies['rewrite'] = async original => {
+    const result = await replacer.replace(original);
+    return typeof result === 'object' ? result.value : undefined;
+  };
+  const notes = presentItems([count === 0 && l10n.t('No value has the text to replace.'), ...skippedSentences(kept)]);
+  return { changed: { rewrite, notes } };
 }
 
 /** Returns the texts to replace, none to copy the values as they are; undefined if the user closes the input box. */
