@@ -224,6 +224,8 @@ describe('reviewing changes', () => {
     const { page } = workbench();
     await staging.etcdctl(['put', '/restore/kept', '1']);
     await staging.etcdctl(['del', '/restore/a', '/restore/e']);
+    // VS Code still counts the deleted rows as selected.
+    await clickRow(row('restore'));
     await chooseFromContextMenu(row('restore'), 'History…');
     await pressLineButton(historyRow(page, 'deleted together'), 'Restore…');
     await untickAndApply('/restore/b', 'Restore 3 Keys', keys => ({ ...keys, ...withValue('/restore/', 'acd') }));

@@ -146,7 +146,11 @@ export class ReviewPage<Outcome extends ChangeOutcome> extends DisposableOwner {
           },
           filter: text => this.setFilter(text),
           tick: ({ isTicked, ...id }) => this.changeTicks(() => this.tick(this.list.find(id), isTicked)),
-          tickAll: isTicked => this.changeTicks(() => this.tickAll(isTicked)),
+          tickAll: isTicked => {
+            // The filter can change before this click has its turn.
+            const { shown } = this.list;
+            this.changeTicks(() => this.tickAll(shown, isTicked));
+          },
           toggle: id => this.toggle(this.list.find(id)?.row),
           open: id => void this.attempt(() => this.open(this.list.find(id)?.row)),
         },
@@ -223,9 +227,8 @@ export class ReviewPage<Outcome extends ChangeOutcome> extends DisposableOwner {
     }
   }
 
-  private async tickAll(isTicked: boolean): Promise<void> {
+  private async tickAll(shown: readonly ReviewRow[], isTicked: boolean): Promise<void> {
     const { review } = this;
-    const { shown } = this.list;
     if (isTicked && review.loadsOptional) {
       await this.runTask(l10n.t('Reading values'), async ({ signal }) => review.load?.(shown, { signal }));
     }
