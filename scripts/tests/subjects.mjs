@@ -44,7 +44,7 @@ const subjects = {
       'values/savingEncrypted',
     ],
   },
-  export: { quick: 'exportKeys', also: ['core/inspection/exportFolder', 'core/kubernetes/manifests'] },
+  export: { quick: 'exportKeys', also: ['core/folders', 'core/kubernetes/manifests'] },
   health: { quick: 'overview', also: ['core/health', 'mainTasks'] },
   history: {
     quick: 'liveHistory',

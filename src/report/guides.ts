@@ -12,6 +12,7 @@ export const guidePages = {
   exportAndImport: 'how-to/export-and-import.md',
   findWhatChanged: 'how-to/find-what-changed.md',
   freeSpace: 'how-to/free-space.md',
+  keepInGit: 'how-to/keep-in-git.md',
   manageUsers: 'how-to/manage-users.md',
   prepareUpgrade: 'how-to/prepare-upgrade.md',
   replaceMember: 'how-to/replace-member.md',

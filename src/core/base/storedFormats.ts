@@ -29,6 +29,7 @@ export const storedFormats = {
   'table.keyViews': format('workspace', 1), // The columns and the order that you have chosen for each prefix
   connectionIntents: format('workspace', 1), // Whether you have last opened or closed each connection
   openSnapshots: format('workspace', 1), // The paths of open files, and of what decrypts them
+  knowsWorkspaceConnections: format('workspace', 1), // That you have seen the notice about connections in its settings
   unsavedEdits: format('workspace', 1), // The key and revision of each unsaved edit, and a digest unless it is secret
   hiddenEdits: format('workspace', 1), // The random key of the placeholders, while an unsaved text has some
   tabs: format('editor', 1), // The connection, the page and the layout of each tab, and the prefix of a table
@@ -46,6 +47,8 @@ export const storedFormats = {
   repairJournal: format('node', 1), // The plan and the progress of a repair, and the version of etcdscope that began it
   export: format('file', 2), // Exported keys and values, in JSON Lines
   plan: format('file', 1), // A saved plan: new values, and digests of the former ones
+  keyFolder: format('file', 1), // A folder with a file for each key, and its marker `.etcdscope-folder.json`
+  project: format('file', 1), // The environments and rules of a repository, in `.etcdscope.json`
   connectionsFile: format('file', 1), // Exported connections, without passwords
 };
 

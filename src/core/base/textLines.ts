@@ -53,3 +53,8 @@ export function startsOfLines(text: string): number[] {
 export function hasLines(text: string): boolean {
   return text.slice(0, -1).includes('\n');
 }
+
+/** Returns the line that an offset is in, counted from 1. */
+export function lineAt(text: string, offset: number): number {
+  return startsOfLines(text).findLastIndex(start => start <= offset) + 1;
+}

@@ -65,3 +65,17 @@ export function toJson(tree: FieldTree): JsonValue {
   }
   return object;
 }
+
+/** Returns a text with new texts in some spans. Of two that overlap, the first counts. */
+export function replaceSpans(text: string, replacements: ReadonlyMap<TextSpan, string>): string {
+  let result = '';
+  let copied = 0;
+  for (const [{ start, end }, replacement] of [...replacements].sort(([a], [b]) => a.start - b.start)) {
+    // A comment can be within the span of a block of YAML.
+    if (start >= copied) {
+      result += text.slice(copied, start) + replacement;
+      copied = end;
+    }
+  }
+  return result + text.slice(copied);
+}

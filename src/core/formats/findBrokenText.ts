@@ -50,6 +50,11 @@ export function findBrokenText(before: string, after: string): BrokenText | unde
   return { language, line: line + 1, column: offset - (starts[line] ?? 0) + 1 };
 }
 
+/** Returns the offset of the first error of a text whose language is known; undefined if it has none. */
+export function findSyntaxError(language: CheckedLanguage, text: string): number | undefined {
+  return checks[language](text);
+}
+
 function isChecked(language: GuessedLanguage | 'pem' | undefined): language is CheckedLanguage {
   return language !== undefined && Object.hasOwn(checks, language);
 }

@@ -108,7 +108,7 @@ const percentEscapes = spellBytes(byte => `%${byte.toString(16).toUpperCase().pa
  * Converts each `%XX` to its byte and everything else to UTF-8. The caller detects non-canonical paths by converting
  * the key back.
  */
-function bytesOfEscapedText(text: string): Uint8Array {
+export function bytesOfEscapedText(text: string): Uint8Array {
   const escaped = bytesFromText(text);
   const bytes = new Uint8Array(escaped.length);
   let length = 0;

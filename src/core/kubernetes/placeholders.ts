@@ -6,6 +6,9 @@ import type { DecodedValue } from './decodedValue';
 
 const words = '(hidden by etcdscope';
 
+/** For a file in git, which must be the same after each export, and must say nothing about its secrets. */
+export const plainPlaceholder = `${words})`;
+
 /**
  * Returns the placeholder of one value in one field. A comparison of two documents therefore shows which entries
  * differ, and a placeholder that was moved, or that is from a different version, is recognized as such.

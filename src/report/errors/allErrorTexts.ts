@@ -2,6 +2,7 @@ import type { ErrorCode } from '#core/base/errors';
 import { dumpTexts } from './texts/dumpTexts';
 import { encryptionTexts } from './texts/encryptionTexts';
 import type { ErrorText } from './texts/errorText';
+import { folderTexts } from './texts/folderTexts';
 import { inputTexts } from './texts/inputTexts';
 import { operationTexts } from './texts/operationTexts';
 import { planTexts } from './texts/planTexts';
@@ -24,5 +25,6 @@ export function errorTexts(): Readonly<Record<ErrorCode, ErrorText>> {
     ...inputTexts(),
     ...dumpTexts(),
     ...planTexts(),
+    ...folderTexts(),
   };
 }

@@ -13,6 +13,9 @@ import { readRecord, stateFolder, updateRecord } from '#core/base/stateRecords';
 import type { FormatName } from '#core/base/storedFormats';
 import { diagnose } from '#core/diagnosis/diagnose';
 import type { EtcdReader } from '#core/etcd/etcdReader';
+import { openKeyFolder } from '#core/folders/keyFolder';
+import { markerName, projectFileName } from '#core/folders/ownFiles';
+import { readProject } from '#core/folders/projectFile';
 import { parseDump } from '#core/inspection/parseDump';
 import { RunJournal } from '#core/operations/internal/runJournal';
 import { interruptedRun } from '#core/operations/planJournal';
@@ -266,6 +269,55 @@ describe('the files and settings that a release has written', () => {
     const path = join(temporaryFolder(), 'plan.jsonl');
     writeFileSync(path, fixtureText('plan').replace('"etcdscopePlan":1', '"etcdscopePlan":99'));
     await assert.rejects(PlanFile.open(path), isFromLaterVersion);
+  });
+
+  it('keyFolder: opens whole, and a later version is refused as such', async () => {
+    const folder = temporaryFolder();
+    const marker = fixtureJson('keyFolder');
+    for (const path of [...Object.keys(marker.names), ...marker.verbatim]) {
+      writeFileSync(join(folder, path), '');
+    }
+    writeFileSync(join(folder, markerName), fixtureText('keyFolder'));
+    const { files, prefix } = await openKeyFolder(folder);
+    assert.equal(Buffer.from(prefix).toString(), '/app/');
+    assert.deepEqual(
+      [...files].map(([name, { isVerbatim }]) => [name, isVerbatim]),
+      [
+        ['dos.txt', true],
+        ['n'.repeat(120), false],
+      ],
+    );
+    writeFileSync(join(folder, markerName), JSON.stringify({ version: 99 }));
+    await assert.rejects(openKeyFolder(folder), isFromLaterVersion);
+  });
+
+  it('project: opens whole, also as Windows saves it, and a later version is refused as such', async () => {
+    const path = join(temporaryFolder(), projectFileName);
+    const ofWindows = `\ufeff${fixtureText('project').replaceAll('\n', '\r\n')}`;
+    for (const content of [fixtureText('project'), ofWindows, Buffer.from(ofWindows, 'utf16le')]) {
+      writeFileSync(path, content);
+      const { environments, ...rules } = await readProject(path);
+      assert.deepEqual(rules, {
+        path,
+        ignoreKeys: ['log-level'],
+        ignoreFields: [{ field: 'update_time' }, { key: 'db.json', field: 'url' }],
+        includeSecrets: ['logo'],
+      });
+      assert.deepEqual(
+        [...environments].map(([name, each]) => [
+          name,
+          each.connection,
+          Buffer.from(each.prefix).toString(),
+          each.isProduction,
+        ]),
+        [
+          ['staging', 'Staging', '/app/', false],
+          ['prod', 'Production', '/shop/', true],
+        ],
+      );
+    }
+    writeFileSync(path, '{"version":99,"invented":true}');
+    await assert.rejects(readProject(path), isFromLaterVersion);
   });
 
   it('connectionsFile: opens whole', () => {

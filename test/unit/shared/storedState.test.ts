@@ -150,6 +150,13 @@ describe('what a release has stored in VS Code', () => {
     });
   }
 
+  describeState('knowsWorkspaceConnections', {
+    place: 'workspaceState',
+    isSingle: true,
+    assertWhole: storage => assert.equal(storage.value('knowsWorkspaceConnections', flag).read(), true),
+    write: storage => storage.value('knowsWorkspaceConnections', flag).write(true),
+  });
+
   describeState('storedSecrets', {
     place: 'globalState',
     key: 'storedSecrets local',

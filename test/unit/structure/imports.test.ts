@@ -37,6 +37,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core/why': sources,
   'src/core/wal': [...sources, 'src/core/snapshot'],
   'src/core/rebuild': [...sources, 'src/core/snapshot', 'src/core/wal'],
+  'src/core/folders': sources,
   'src/core/writes': judges,
   'src/core/restoration': [...judges, 'src/core/writes'],
   'src/core/connections': [...base, 'src/core/encryption'],

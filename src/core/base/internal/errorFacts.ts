@@ -216,6 +216,9 @@ export interface FactsByCode {
   'file.unreadable': 'file' | 'limit' | 'line' | 'message' | 'target' | 'sudo';
   'plan.invalid': 'line';
   'plan.hasSecrets': 'names';
+  'folder.invalid': 'found';
+  'folder.uncommitted': 'count' | 'names';
+  'project.invalid': 'field' | 'line' | 'names';
   'dump.invalid': 'format' | 'from' | 'line';
   'dump.partial': 'count' | 'needed';
   'dump.unsupported': 'format';

@@ -4,6 +4,7 @@ import { firstNotBefore } from '../../base/collections';
 import { startsOfLines } from '../../base/textLines';
 import type { ConfigurationFile } from '../../formats/configurationFile';
 import type { FieldTree, Label, Scalar, TextSpan } from '../../formats/fieldTree';
+import { replaceSpans } from '../../formats/fieldTree';
 import { childOf, isJsonObject, type JsonValue } from '../../formats/json';
 import { isSecretName } from '../secretNames';
 import { containsSecret } from '../secretText';
@@ -222,19 +223,6 @@ function writeScalar(file: ConfigurationFile, scalar: Scalar, shown: string): st
   }
   // The span of a block of YAML includes its last line ending.
   return JSON.stringify(shown) + (slice(file, scalar).endsWith('\n') ? '\n' : '');
-}
-
-function replaceSpans(text: string, replacements: ReadonlyMap<TextSpan, string>): string {
-  let result = '';
-  let copied = 0;
-  for (const [{ start, end }, replacement] of [...replacements].sort(([a], [b]) => a.start - b.start)) {
-    // A comment can be within the span of a block of YAML.
-    if (start >= copied) {
-      result += text.slice(copied, start) + replacement;
-      copied = end;
-    }
-  }
-  return result + text.slice(copied);
 }
 
 function slice({ text }: ConfigurationFile, { start, end }: TextSpan): string {

@@ -180,7 +180,7 @@ function describeOtherFormat(format: string | undefined, path: string): string {
       );
     case 'folder':
       return l10n.t(
-        '{0} is a folder, which cannot be imported. Export the keys as JSON Lines instead: from a data directory with etcdscope export --snapshot DIRECTORY.',
+        '{0} is a folder, which cannot be imported. For a folder of keys, use etcdscope apply. From a data directory, export the keys first, with etcdscope export --snapshot DIRECTORY.',
         path,
       );
     case 'objects':

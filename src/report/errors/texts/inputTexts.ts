@@ -107,6 +107,8 @@ export function inputTexts(): ErrorTexts<'input'> {
         switch (fact('reason')) {
           case 'conflict':
             return l10n.t('{0} cannot be combined with {1}.', name, fact('found') ?? '');
+          case 'requires':
+            return l10n.t('{0} requires {1}.', name, fact('found') ?? '');
           case 'jsonPath':
             return l10n.t(
               "etcdscope does not support the JSONPath '{0}'. It reads fields, indexes, [*], filters and range, as in .items[*].metadata.name. It does not read '..' or lists of names in brackets.",
