@@ -227,7 +227,11 @@ export class OpenedSources {
     const { tlsServerName: serverName } = this.options;
     // A user who gives the password may have no right to read the Secret.
     const chosen = isMain && hasLoginFor(named, this.options) ? withoutPasswordSecret(named) : named;
-    const given = isMain && serverName ? { ...chosen, tls: { ...chosen.tls, serverName } } : chosen;
+    const given = {
+      ...chosen,
+      ...(isMain && serverName && { tls: { ...chosen.tls, serverName } }),
+      ...(isMain && this.options.isProduction && { production: true }),
+    };
     const { name, kubectl } = given;
     const username = kubectl?.passwordFrom === undefined ? given.username : undefined;
     if (given.username !== undefined) {

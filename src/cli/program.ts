@@ -102,6 +102,10 @@ function createProgram(session: Session): Program {
     )
     .option('-c, --connection <name>', 'A connection in the settings of VS Code.', collect)
     .option(
+      '--environment <name>',
+      'An environment in .etcdscope.json of the repository: its connection, and its prefix for export, diff and apply.',
+    )
+    .option(
       '--snapshot <file>',
       'A snapshot or a data directory, instead of a cluster. Also HOST:/FILE, or - for a pipe.',
       collect,

@@ -7,6 +7,7 @@ import type { Session } from './session';
 /** The options that decide which cluster is reached, and how. `--user` is apart, because it can have a password. */
 const ofCluster = [
   'connection',
+  'environment',
   'endpoints',
   'ssh',
   'kubeContext',

@@ -17,7 +17,7 @@ import {
   readSpelledEndpoints,
 } from '#sources/etcdctl/givenCluster';
 import type { Flags } from '#sources/etcdctl/givenSettings';
-import { connectionNamed } from '#sources/settings/connectionNamed';
+import { connectionNamed, markAsProduction } from '#sources/settings/connectionNamed';
 import { connectionProblemSentence } from '#sources/settings/connectionProblemSentence';
 import { readUserSettings, type UserSettings } from '#sources/settings/userSettings';
 import { readGiven, readGivenForTunnel } from './etcdctlOptions';
@@ -42,6 +42,12 @@ export interface SourceOptions extends Flags {
   readonly encryptionConfiguration?: string;
   readonly settings?: string;
   readonly kubeconfig?: string;
+  /** The name of an environment of the repository. */
+  readonly environment?: string | undefined;
+  /** The connections that the repository marks as production. */
+  readonly productionNames?: readonly string[];
+  /** True if the options name the cluster of an environment that is production. */
+  readonly isProduction?: boolean;
   /** True if the command sends the password of a user that it adds or changes. */
   readonly sendsPassword?: boolean;
   /** True if `--yes` says that nobody is there to answer, although there can be a terminal. */
@@ -50,13 +56,14 @@ export interface SourceOptions extends Flags {
   readonly ignoresVariables?: boolean;
 }
 
-export async function readSettings({ settings }: SourceOptions): Promise<UserSettings> {
+export async function readSettings({ settings, productionNames = [] }: SourceOptions): Promise<UserSettings> {
   const found = await readUserSettings(settings || undefined);
-  const connections = found.connections.map(each => ({
+  const files = found.files.map(file => ({ ...file, entries: markAsProduction(file.entries, productionNames) }));
+  const connections = markAsProduction(found.connections, productionNames).map(each => ({
     ...each,
     spelledEndpoints: found.spelledEndpoints?.get(each.id) ?? [],
   }));
-  return { ...found, connections };
+  return { ...found, files, connections };
 }
 
 /** Returns the connections of all settings files, also the invalid ones. Their marks protect their clusters. */

@@ -2,14 +2,15 @@
  * Begins a task of the extension and stops in the middle, so that a test can kill it there. `startWork` runs it as a
  * separate process.
  */
+
 import { spawn } from 'node:child_process';
 import { writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { bytesFromText } from '#core/base/bytes';
+import { exportFolder } from '#capabilities/export/folderExport';
+import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { recordFolderProcess } from '#core/base/ownFolders';
 import { replacePrivateFile } from '#core/base/partialFiles';
 import { openEtcd } from '#core/etcd/openEtcd';
-import { exportFolder } from '#core/inspection/exportFolder';
 import { saveSnapshot } from '#core/operations/saveSnapshot';
 import { applyChanges } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
@@ -78,7 +79,10 @@ const works: Readonly<Record<WorkName, () => Promise<unknown>>> = {
       onProgress: ({ step }) => step === 'compress' && stopHere(),
     }),
   file: () => replacePrivateFile(path, firstHalf()),
-  folder: async () => exportFolder(await openEtcd({ endpoints: [endpoint] }), path, { onProgress: () => stopHere() }),
+  folder: async () => {
+    const reader = await openEtcd({ endpoints: [endpoint] });
+    await exportFolder({ reader, path, prefix: emptyBytes, prefixes: [emptyBytes] }, { progress: () => stopHere() });
+  },
   move: async () => {
     const store = await openEtcd({ endpoints: [endpoint] });
     const move = { from: bytesFromText('old/'), to: bytesFromText('new/'), isPrefix: true, isCopy: false };

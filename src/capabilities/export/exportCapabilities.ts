@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '#core/base/errors';
+import { EtcdscopeError, throwIfUnanswered } from '#core/base/errors';
 import { type KeyRange, prefixRange } from '#core/base/keyRange';
 import type { ShapeType } from '#core/base/shape';
-import { exportFolder } from '#core/inspection/exportFolder';
 import { type ExportFormat, type ExportOptions, exportKeys } from '#core/inspection/exportKeys';
 import type { InspectionProgress } from '#core/inspection/inspect';
 import { type ExportGap, maxDumpBytes } from '#core/inspection/keyDump';
 import { countKeys } from '#core/keyspace/countKeys';
+import { commonDirectory, delimitersFrom } from '#core/keyspace/delimiters';
 import type { HeldStates } from '#core/keyspace/heldStates';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { currentRevision, readKeyAtRevision } from '#core/keyspace/readKey';
@@ -24,15 +24,41 @@ import { atField, namedReader, readerAt } from '../keyContent';
 import { findLeaseTimes } from '../knownLeases';
 import { knownRegistries, namespaceKeys } from '../knownRegistries';
 import { namespaceFields, prefixField } from '../nameFields';
-import { asUnwritable, OutputFile } from '../outputFile';
+import { OutputFile } from '../outputFile';
 import { deletionTime } from '../recovery/logActivity/deletionRequest';
 import { type Source, withHeldStates } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
+import {
+  describeFolderExport,
+  exportFolder,
+  type FolderExport,
+  type FolderRequest,
+  placeholderSection,
+} from './folderExport';
 import { headerOf, lossLines, omissionLines, preparationLines } from './manifestHeader';
 import { collectManifests, type ManifestTarget, type ReadObjects } from './manifestSource';
+import { unexportedSentences } from './unexportedSentences';
 
-const keysInput = inputOf({ prefix: prefixField(), ...namespaceFields(), at: atField() });
-type KeysInput = ShapeType<typeof keysInput> & { readonly toFile?: FileExport };
+const keysInput = inputOf({
+  prefix: prefixField(),
+  ...namespaceFields(),
+  at: atField(),
+  toFolder: field.file(l10n.t('Writes a file for each key into this folder, for git, diff and apply.')),
+  includeSecrets: field.flag(l10n.t('With --to-folder, writes secrets and binary data instead of placeholders.')),
+});
+
+type KeysInput = ShapeType<typeof keysInput> &
+  Pick<FolderRequest, 'project' | 'isDryRun'> & {
+    readonly toFile?: FileExport;
+    /** What a window has selected for `toFolder`, instead of `prefix`. */
+    readonly selected?: Pick<FolderRequest, 'reader' | 'prefixes' | 'prefix' | 'onlyKeys'> & Pick<FileExport, 'ranges'>;
+  };
+
+interface ExportResult {
+  readonly source: SourceFacts;
+  readonly count: number;
+  readonly folder?: FolderExport;
+}
 
 /** The keys of an export. */
 interface ExportedKeys {
@@ -45,10 +71,9 @@ interface ExportedKeys {
 /** An export of the rows that are selected in a window. A terminal prints a stream instead. */
 interface FileExport extends ExportedKeys {
   readonly ranges: readonly KeyRange[];
-  /** A file that only its owner can read, or a new folder. */
+  /** A file that only its owner can read. */
   readonly path: string;
-  /** Undefined for a folder with a file for each key. */
-  readonly format: ExportFormat | undefined;
+  readonly format: ExportFormat;
 }
 
 /** One pass over the exported keys, which counts them and reports what it omits. */
@@ -91,11 +116,6 @@ class Export {
     }
   }
 
-  async writeFolder(path: string): Promise<void> {
-    await exportFolder(this.keys.reader, path, this.options);
-    this.report('folder');
-  }
-
   private get options(): ExportOptions {
     const options = readOptions(this.context);
     return {
@@ -111,7 +131,7 @@ class Export {
     };
   }
 
-  private report(format: ExportFormat | 'folder'): void {
+  private report(format: ExportFormat): void {
     const { completeness, warn } = this.context;
     const { zeroByte, unknownTime } = this.gaps;
     completeness?.omit(...unexportedSentences(this.last, zeroByte));
@@ -125,7 +145,7 @@ class Export {
     } else if (unknownTime > 0) {
       warn?.(l10n.t('Exported with a lease whose time to live is unknown: {0}.', keysText(unknownTime)));
     }
-    if (this.count === 0 && format !== 'folder') {
+    if (this.count === 0) {
       throw new EtcdscopeError('key.notFound', { reason: 'noKeys' });
     }
     if (this.isScript) {
@@ -171,54 +191,66 @@ async function exportToFile(
 ): Promise<number> {
   context.completeness?.isAbout(ranges);
   const pass = new Export(source, keys, context);
-  if (format === undefined) {
-    await pass.writeFolder(path).catch(error => Promise.reject(asUnwritable(path, error)));
-  } else {
-    const file = await OutputFile.prepare(path, format);
-    await file.write(pass.stream(format), () => context.completeness?.sentences ?? []);
-  }
+  const file = await OutputFile.prepare(path, format);
+  await file.write(pass.stream(format), () => context.completeness?.sentences ?? []);
   return pass.count;
 }
 
-/** Returns what an export lacks. */
-function unexportedSentences({ withoutValue, hasMoved }: InspectionProgress, omitted: number): readonly string[] {
-  return [
-    hasMoved === true &&
-      l10n.t(
-        'This export is not of one revision, because the cluster was compacted in the meantime. Keys that were renamed can be missing. Export again.',
-      ),
-    withoutValue > 0 && l10n.t('Not exported, because no file has their values: {0}.', keysText(withoutValue)),
-    omitted > 0 && l10n.t('Not exported, because no shell can pass their zero bytes: {0}.', keysText(omitted)),
-  ].filter(sentence => sentence !== false);
+function exportToFolder(
+  reader: KeyspaceReader,
+  path: string,
+  input: KeysInput,
+  context: RunContext,
+): Promise<FolderExport> {
+  const { named, completeness } = context;
+  const { selected, project, includeSecrets, isDryRun } = input;
+  const given = prefixFromInput(input.prefix ?? '');
+  const whole = { reader, prefixes: [given], prefix: given };
+  const keys = named?.kind === 'object' ? { ...whole, prefix: directoryOf([given]), onlyKeys: [] } : whole;
+  if (selected) {
+    completeness?.isAbout(selected.ranges);
+  }
+  return exportFolder({ ...(selected ?? keys), path, project, includeSecrets, isDryRun }, context);
 }
 
-/** Exports keys through its streams. `run` only counts them, unless a window gives it a file. */
-export const exportCapability: Capability<
-  'keyspace',
-  KeysInput,
-  { readonly source: SourceFacts; readonly count: number }
-> = {
+/** Returns the prefix of a folder for some keys. */
+export function directoryOf(keys: readonly Uint8Array[]): Uint8Array {
+  return commonDirectory(keys, delimitersFrom('/'));
+}
+
+/** Exports keys through its streams. `run` only counts them, unless it gets a file or a folder. */
+export const exportCapability: Capability<'keyspace', KeysInput, ExportResult> = {
   title: l10n.t('Export Keys'),
   description: l10n.t(
-    'Writes keys with their values: every byte and lease for an import, as YAML to read, or as a script for etcdctl.',
+    'Writes keys with their values: every byte and lease for an import, a folder for git, YAML to read, or a script for etcdctl.',
   ),
   needs: 'keyspace',
   effect: 'reads',
   isNeverShortened: true,
   input: keysInput,
-  run: async (source, { prefix = '', at, toFile }, context) => {
+  run: async (source, input, context) => {
+    const { prefix = '', at, toFile, toFolder } = input;
     const reader = await namedReader(source.reader, at, context);
     const revision = await currentRevision(reader, context);
+    if (toFolder !== undefined) {
+      await knownRegistries(source.reader).catch(throwIfUnanswered);
+      const folder = await exportToFolder(reader, toFolder, input, context);
+      return { source: sourceFacts(source, revision), count: folder.count, folder };
+    }
     const count = toFile
       ? await exportToFile(source, toFile, context)
       : await countKeys(reader, prefixFromInput(prefix), context);
     return { source: sourceFacts(source, revision), count };
   },
-  report: ({ source, count }) => ({
+  report: ({ source, count, folder }) => ({
     ...sourceHeader(source),
     title: l10n.t('Export Keys'),
-    verdict: { level: 'information', sentence: l10n.t('{0} to export', keysText(count)), detail: '' },
-    sections: [],
+    verdict: {
+      level: 'information',
+      sentence: folder ? describeFolderExport(folder) : l10n.t('{0} to export', keysText(count)),
+      detail: folder?.notes.join(' ') ?? '',
+    },
+    sections: folder?.hidden.length ? [placeholderSection(folder)] : [],
   }),
   preferredStream: 'jsonl',
   kindOfStream: name => (name === 'yaml' || name === 'script' ? name : 'jsonLines'),

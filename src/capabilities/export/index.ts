@@ -1,3 +1,4 @@
 /** The capabilities of this subject, and what `src/vscode/export` uses of their parts. */
-export { exportCapability, manifestsCapability } from './exportCapabilities';
+export { directoryOf, exportCapability, manifestsCapability } from './exportCapabilities';
+export { describeFolderExport, type FolderExport } from './folderExport';
 export { headerOf, omissionLines } from './manifestHeader';

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '#core/base/bytes';
 import type { ShapeType } from '#core/base/shape';
+import { KeyRules } from '#core/folders/keyRules';
 import { readKey } from '#core/keyspace/readKey';
 import { keyFromInput, prefixFromInput, quoted } from '#report/keyInput';
 import { argument, type Capability, field, inputOf, required } from '../capability';
@@ -10,6 +11,7 @@ import { keyCopies } from './keyCopies';
 import { overwriteLeasedField } from './runningProcesses';
 import { writableCluster } from './shared/changedCluster';
 import { openChangeSource } from './shared/changeSource';
+import { ignoreFields, type ProjectInput } from './shared/ignoredParts';
 import { keyMove } from './shared/keyMoves';
 import { findMoveProblem } from './shared/moveProblem';
 import { skipValidationField } from './writeGate';
@@ -23,20 +25,21 @@ const nameFields = () => ({
 const copyInput = inputOf({
   ...nameFields(),
   from: field.source(l10n.t('The connection, snapshot or write-ahead log to copy from. Default: the same cluster.')),
+  ...ignoreFields(),
   overwriteSecrets: field.flag(l10n.t('Also copies the keys whose secrets would be overwritten.')),
   newLeases: field.flag(l10n.t('Grants a new lease for each lease that this cluster does not have.')),
   overwriteLeased: overwriteLeasedField(),
   skipValidation: skipValidationField(),
 });
 
-export const copyCapability: Capability<'cluster', ShapeType<typeof copyInput>, ClusterChange> = {
+export const copyCapability: Capability<'cluster', ShapeType<typeof copyInput> & ProjectInput, ClusterChange> = {
   title: l10n.t('Copy Keys'),
   description: l10n.t('Copies a key or a prefix, also from a different cluster or a snapshot. Deletes nothing.'),
   needs: 'cluster',
   effect: 'changes',
   changesKeys: true,
   input: copyInput,
-  run: async (target, { key, to, prefix, from, ...options }, context) => {
+  run: async (target, { key, to, prefix, from, project, ignoreKey, ignoreField, ...options }, context) => {
     const cluster = await writableCluster(target, context);
     const source = await openChangeSource(cluster, from, context);
     const mapping = parseNames(key, to, prefix);
@@ -47,7 +50,8 @@ export const copyCapability: Capability<'cluster', ShapeType<typeof copyInput>, 
       return refusedChange(missingKeyText(mapping.from));
     }
     const selection = prefix ? { prefixes: [mapping.from] } : { keys: [mapping.from] };
-    return keyCopies(cluster, { source, reader: source.reader, selection, mapping }, { ...context, ...options });
+    const rules = new KeyRules({ prefix: mapping.to, otherPrefix: mapping.from, project, ignoreKey, ignoreField });
+    return keyCopies(cluster, { source, reader: source.reader, selection, mapping }, { ...context, ...options, rules });
   },
   report: change => changeReport(copyCapability.title, change),
 };

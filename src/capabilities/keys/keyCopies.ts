@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { equalBytes, latin1FromBytes } from '#core/base/bytes';
 import { type BatchLimits, batchesOf, presentItems } from '#core/base/collections';
 import type { KeyValue } from '#core/base/keyValue';
+import type { KeyRules } from '#core/folders/keyRules';
 import { type KeyspaceReader, multiRangeLimits } from '#core/keyspace/keyspaceReader';
 import type { PrefixMapping } from '#core/keyspace/prefixMapping';
 import { walkValues } from '#core/keyspace/walkValues';
@@ -21,6 +22,7 @@ import { keyWrites, maxWrittenBytes, type WritingOptions, type WritingTexts } fr
 import type { NewLeaseOptions } from './newLeases';
 import type { ChangedCluster } from './shared/changedCluster';
 import { corruptionLines, isFromOtherCluster } from './shared/changeSource';
+import { applyRules, describeIgnored, unkeptFieldText } from './shared/ignoredParts';
 
 export interface CopiedKeys {
   readonly source: Source;
@@ -34,6 +36,8 @@ export interface CopyOptions
   extends Omit<WritingOptions, 'newLeases' | 'secrets' | 'origin'>,
     Pick<NewLeaseOptions, 'askSeconds'> {
   readonly overwriteSecrets?: boolean | undefined;
+  /** What differs on purpose. */
+  readonly rules?: KeyRules | undefined;
   /** True to grant a lease for each lease of the source that the cluster does not have. */
   readonly newLeases?: boolean | undefined;
 }
@@ -71,7 +75,7 @@ export interface CopiedStates extends Omit<CopiedKeys, 'selection'> {
 export async function copiedStates(
   cluster: ChangedCluster,
   { source, reader, mapping, states: all, chosen }: CopiedStates,
-  { overwriteSecrets, newLeases, askSeconds, ...writing }: CopyOptions,
+  { overwriteSecrets, newLeases, askSeconds, rules, ...writing }: CopyOptions,
 ): Promise<ClusterChange> {
   const found = all.filter(({ isValueMissing }) => !isValueMissing);
   const withoutValue = all.length - found.length;
@@ -87,6 +91,8 @@ export async function copiedStates(
   if (copies.length === 0) {
     return refusedChange(...omitted);
   }
+  const ruled = rules && (await applyRules(cluster, rules, copies, writing));
+  const notes = presentItems([ruled && describeIgnored(rules, ruled.ignored)]);
   const from = shortened(source.configuration.name);
   const to = shortened(cluster.configuration.name);
   const hasObjects = copies.some(({ key }) => registryOfKey(key, reader.etcdPrefixes) !== undefined);
@@ -101,7 +107,11 @@ export async function copiedStates(
       chosen?.some(({ value }) => !value)
         ? l10n.t('Changed {0} of {1}.', keys, total)
         : l10n.t('Copied {0} of {1} to {2}.', keys, total, to),
-    nothing: keys => l10n.t('There is nothing to copy: all {0} are already the same.', keys),
+    nothing: keys => [l10n.t('There is nothing to copy: all {0} are already the same.', keys), ...notes].join(' '),
+    notes,
+    omitted: ruled?.refused.length
+      ? [`${l10n.t('⚠ NOT WRITTEN: {0}.', namesOf(ruled.refused))} ${unkeptFieldText()}`]
+      : [],
     warnings: [...omitted, ...(await corruptionLines(source)).map(line => line.replace(/^⚠ /, ''))],
     isFromOtherCluster: hasObjects && (await isFromOtherCluster(cluster, source)),
   };
@@ -111,7 +121,7 @@ export async function copiedStates(
   const desired = chosen
     ?.filter(({ key, value }) => !value || names.has(latin1FromBytes(key)))
     .map(({ key, value, lease, before }) => ({ key, value, lease, basedOn: { state: before } }));
-  return keyWrites(cluster, desired ?? copies, texts, {
+  return keyWrites(cluster, desired ?? ruled?.desired ?? copies, texts, {
     ...writing,
     secrets: overwriteSecrets ? 'named' : 'skipped',
     newLeases: {

@@ -51,6 +51,8 @@ export interface WritingTexts extends PlanTexts {
   readonly notes?: readonly string[];
   /** Lines that the outcome repeats. */
   readonly warnings?: readonly string[];
+  /** Lines that name the keys which were wanted, but cannot be written. */
+  readonly omitted?: readonly string[];
   /** True if the keys belong to a different Kubernetes cluster. */
   readonly isFromOtherCluster?: boolean;
 }
@@ -155,7 +157,13 @@ async function comparedWrites(
       )
     : undefined;
   const changes = returning?.changes.map(({ change }) => change) ?? different;
-  const omitted = presentItems([lostText, omitsHeld && heldText(held), ...(returning ? omittedNotes(returning) : [])]);
+  const refused = texts.omitted ?? [];
+  const omitted = presentItems([
+    ...refused,
+    lostText,
+    omitsHeld && heldText(held),
+    ...(returning ? omittedNotes(returning) : []),
+  ]);
   if (changes.length === 0) {
     const nothing = keptText
       ? `${l10n.t('There is nothing else to copy.')} ${keptText}`
@@ -217,6 +225,7 @@ async function comparedWrites(
     withoutLease.length > 0 && missingLeasesText(withoutLease),
     omitsHeld && heldText(held),
     lostText,
+    ...refused,
     ...(texts.warnings ?? []),
   ]);
   const wanted = keysText(changes.length + kept.size + (omitsHeld ? held.length : 0));
@@ -226,7 +235,7 @@ async function comparedWrites(
     effects: written.map(each => ({ action: actionOf(each), key: each.key })),
     plan: { ...planOf(cluster, written), groupOf: returning?.groupOf, leases, newLeases: granted },
     omissions: warnings,
-    isPartial: withoutLease.length > 0 || omitsHeld || lostText !== undefined,
+    isPartial: withoutLease.length > 0 || omitsHeld || lostText !== undefined || refused.length > 0,
     ...questionOf(configuration, {
       question: texts.question(keysText(written.length)),
       confirmLabel: texts.confirmLabel,

@@ -8,3 +8,11 @@ export function connectionNamed<T extends Pick<ConnectionConfiguration, 'id' | '
   const named = all.filter(each => each.name === name);
   return all.find(({ id }) => id === name) ?? (named.length === 1 ? named[0] : undefined);
 }
+
+/** Returns connections of which those with one of the names or ids are production. It removes no mark. */
+export function markAsProduction(
+  all: readonly ConnectionConfiguration[],
+  names: readonly string[],
+): readonly ConnectionConfiguration[] {
+  return all.map(each => (names.includes(each.name) || names.includes(each.id) ? { ...each, production: true } : each));
+}

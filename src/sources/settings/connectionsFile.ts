@@ -1,4 +1,5 @@
 /** Exports and imports connections as a file, for a colleague or a different machine. An imported file is untrusted. */
+import { isRecord } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
 import { isLaterVersion } from '#core/base/storedFormats';
 import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
@@ -51,9 +52,9 @@ export function connectionsFileText(connections: readonly (SharedConnection | Co
  * @throws EtcdscopeError `configuration.invalid` with the reason `laterVersion`.
  */
 export function planImport(text: string, existing: readonly ConnectionConfiguration[]): ConnectionImport | undefined {
-  // People also copy the setting from their settings.json.
+  // People also copy the setting from their settings.json. A .code-workspace has it one level deeper.
   const content = parseSettingsText(text);
-  const entries = content?.[setting];
+  const entries = (isRecord(content?.settings) ? content.settings : content)?.[setting];
   if (isLaterVersion('connectionsFile', content) || isLaterVersion('connections', entries)) {
     throw new EtcdscopeError('configuration.invalid', { reason: 'laterVersion' });
   }

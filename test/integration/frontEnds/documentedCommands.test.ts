@@ -113,7 +113,7 @@ describe('the commands in the documentation', () => {
           ([word, quoted]) => quoted ?? placeholders[word] ?? word,
         ).slice(1);
         const isChange =
-          /^etcdscope (put|import|copy|move|replace|revert|delete|restore|access|free-space|defragment|sample|snapshot save|lease (grant|re\w+))( |$)/.test(
+          /^etcdscope (put|import|copy|move|replace|revert|apply|delete|restore|access|free-space|defragment|sample|snapshot save|lease (grant|re\w+))( |$)/.test(
             line,
           );
         const timeLimit = words[0] === 'watch' || words[0] === 'load' ? ['--seconds=1'] : [];

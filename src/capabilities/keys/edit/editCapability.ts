@@ -24,8 +24,9 @@ import { namespaceFields, objectField } from '../../nameFields';
 import { readDefinition } from '../../values/clusterObjects';
 import { type DocumentText, encodeUnrecorded, recordEdit } from '../../values/shared/encodeDocument';
 import { mergeDocument, type ValueEdit } from '../../values/shared/mergeDocument';
+import { withoutAddedLineEnd } from '../shared/addedLineEnd';
 import { type ChangedCluster, writableCluster } from '../shared/changedCluster';
-import { invalidValueLines, keyWrite, withoutAddedLineEnd } from '../shared/putCapability';
+import { invalidValueLines, keyWrite } from '../shared/putCapability';
 import { renderEditable } from './editableText';
 
 const input = inputOf({

@@ -42,7 +42,7 @@ import { findOption, refuseOptions } from '../../refuseOptions';
 import type { Source } from '../../source';
 import { brokenSentence } from '../../values/brokenSentence';
 import { editProblemSentence } from '../../values/editProblemSentence';
-import { chooseEditMode, isObjectKey } from '../../values/shared/documentFormat';
+import { isObjectKey } from '../../values/shared/documentFormat';
 import { type DocumentText, encodeDocument } from '../../values/shared/encodeDocument';
 import { hasOnlyHazards, remarkLines } from '../../values/shared/remark';
 import { outdatedTextSentences } from '../../values/shared/resourceVersion';
@@ -50,6 +50,7 @@ import { objectionLines, type WriteReview } from '../../values/shared/reviewWrit
 import { singleOutcome } from '../applyPlan';
 import { ifRevisionField, withCondition } from '../writeCondition';
 import { reviewOn, withReview } from '../writeGate';
+import { withoutAddedLineEnd } from './addedLineEnd';
 import { type ChangedCluster, maxValueFileBytes, objectReader, undoLine, writableCluster } from './changedCluster';
 import { bypassLine, changeLine, connectionLine, kubernetesLine, plaintextRefusal } from './changeLines';
 import {
@@ -389,27 +390,6 @@ async function planWrite(
       return { ...(await singleOutcome(cluster, key, { ...written, value }, sentence)), summary };
     },
   };
-}
-
-/**
- * Returns a text without the line break that `get`, `echo` and most editors add, if the stored text has none. Otherwise
- * undefined.
- */
-export function withoutAddedLineEnd(
-  key: Uint8Array,
-  content: Uint8Array,
-  stored: Uint8Array,
-  etcdPrefixes: EtcdPrefixes,
-): Uint8Array | undefined {
-  const before = decodeContent(key, stored, etcdPrefixes);
-  const lacksEnd = chooseEditMode(key, before, etcdPrefixes) === 'text' && before.text?.endsWith('\n') === false;
-  const [end] =
-    (lacksEnd &&
-      textFromBytes(content)
-        ?.slice(-2)
-        .match(before.text?.endsWith('\r') ? /\n$/ : /\r?\n$/)) ||
-    [];
-  return end === undefined ? undefined : content.subarray(0, -end.length);
 }
 
 /** Encodes text as a save in the editor does. Other bytes stay as they are, except that an object keeps its uid. */

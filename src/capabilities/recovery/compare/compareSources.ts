@@ -205,6 +205,8 @@ export interface ListedComparison extends DifferenceList, Pick<SourceDifferences
 }
 
 export interface ListOptions extends Pick<CompareSourcesOptions, 'includes'> {
+  /** Passes on the differences that count. */
+  readonly select?: ((found: AsyncIterable<FoundDifference>) => AsyncIterable<FoundDifference>) | undefined;
   /** Receives every difference, also those that are beyond the maximum length of the list. */
   readonly onDifference?: (difference: ListedDifference) => void;
 }
@@ -214,7 +216,7 @@ export async function listComparison(
   sides: Readonly<Record<Side, ComparedSource>>,
   request: ComparisonRequest,
   context: RunContext,
-  { includes = () => true, onDifference }: ListOptions = {},
+  { includes = () => true, select = found => found, onDifference }: ListOptions = {},
 ): Promise<ListedComparison> {
   const at = (side: Side) => ({ ...sides[side], source: sourceAt(sides[side].source, request[side].revision) });
   const etcdPrefixes = await prefixesOfSources(sides.left.source, sides.right.source);
@@ -229,7 +231,7 @@ export async function listComparison(
       context.progress?.(next.compared / Math.max(1, next.total));
     },
   });
-  return { ...(await listDifferences(differences, onDifference)), isLimited, progress, etcdPrefixes };
+  return { ...(await listDifferences(select(differences), onDifference)), isLimited, progress, etcdPrefixes };
 }
 
 /** Returns how the keys of the left side are named on the right side; undefined if they have the same names. */

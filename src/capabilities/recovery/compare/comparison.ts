@@ -1,6 +1,7 @@
 import { isLoopbackUrl } from '#core/base/localAddresses';
 import { nameRoute } from '#core/base/routeName';
 import { type ConnectionConfiguration, sshHosts } from '#core/connections/connectionConfiguration';
+import type { KeyRules } from '#core/folders/keyRules';
 import type { Source } from '../../source';
 import { type SourceFacts, sourceFacts } from '../../sourceFacts';
 import type { ListedComparison } from './compareSources';
@@ -24,6 +25,10 @@ export interface Comparison extends ListedComparison, Readonly<Record<Side, Side
   readonly isOtherCluster: boolean;
   /** See {@link areTwoPlaces}. */
   readonly arePlaces: boolean;
+  /** What differs on purpose, and is not listed. */
+  readonly rules?: KeyRules;
+  /** What else was left out, as sentences. */
+  readonly notes?: readonly string[];
   /** What separates the directories of the right side. */
   readonly delimiter: string;
   /** In milliseconds since 1970. */

@@ -77,6 +77,7 @@ function verdictDetail({ comparison, routine }: Differences): string {
   const { isOtherCluster, arePlaces, unlisted, restored } = comparison;
   return [
     isOtherCluster && arePlaces && clustersText(),
+    ...(comparison.notes ?? []),
     unlisted > 0 &&
       l10n.t(
         'Only the first {0} differences can be grouped, filtered and selected. Compare a longer prefix.',

@@ -1,5 +1,6 @@
 import { type BatchLimits, batchesOf } from '#core/base/collections';
 import { yieldIfDue } from '#core/base/eventLoop';
+import { keepIgnoredFields } from '#core/folders/ignoredFields';
 import { keysPerTransaction } from '#core/keyspace/keyspaceReader';
 import { readFormerStates } from '#core/restoration/usableStates';
 import type { DescribedChange } from '#core/values/describeChange';
@@ -26,7 +27,7 @@ export async function describeRows(
   { left, right }: Readonly<Record<Side, Source>>,
   context: RunContext,
 ): Promise<Differences> {
-  const { etcdPrefixes } = differences.comparison;
+  const { etcdPrefixes, rules } = differences.comparison;
   const { signal } = context;
   const writes = new Map(differences.writes);
   for (const rows of batchesOf(changedRows(differences), describedTogether)) {
@@ -45,7 +46,9 @@ export async function describeRows(
         continue;
       }
       const options = { namesManagers: true };
-      const write = await describeWrite(row.key, before.value, after.value, etcdPrefixes, context, options);
+      const values = { value: before.value, target: after.value };
+      const shown = await keepIgnoredFields(row.key, values, rules?.listIgnoredFields(row.key) ?? [], etcdPrefixes);
+      const write = await describeWrite(row.key, shown ?? before.value, after.value, etcdPrefixes, context, options);
       writes.set(row, withoutOrigin(write));
     }
   }

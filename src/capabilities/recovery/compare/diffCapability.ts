@@ -4,25 +4,32 @@ import { presentItems } from '#core/base/collections';
 import { EtcdscopeError } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { ShapeType } from '#core/base/shape';
+import { KeyRules } from '#core/folders/keyRules';
 import { countKeys } from '#core/keyspace/countKeys';
 import { keyText } from '#core/keyspace/keyText';
 import { prefixFromInput, quoted } from '#report/keyInput';
-import { argument, type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
+import { shortened } from '#report/messageText';
+import { argument, type Capability, field, inputOf, inTerminal, jsonFormat, type RunContext } from '../../capability';
+import { optionName } from '../../commandText';
 import { gapSentence } from '../../completeness';
 import { dumpFields } from '../../dumpFile';
 import { atField, isNamed, namedKey, readPlaintext, revisionOfKey } from '../../keyContent';
+import { describeIgnored, ignoreFields, type ProjectInput } from '../../keys/shared/ignoredParts';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
 import { firstOfPage, pageFields } from '../../listed';
 import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
+import { refuseOptions } from '../../refuseOptions';
 import { countFromFileEnd, resolveRevision } from '../../resolveRevision';
 import { areDifferentClusters } from '../../sameCluster';
 import { type Source, sourceAt } from '../../source';
+import { compareFolder } from './compareFolder';
 import { type ComparedSource, listComparison } from './compareSources';
 import { areTwoPlaces, type Comparison, sideFacts } from './comparison';
 import { comparisonReport } from './comparisonReport';
 import { type ComparedConnection, type ComparisonRequest, hasTwoPrefixes, type Side } from './comparisonRequest';
 import { describeRows } from './describeRows';
 import { findLeaseChange } from './differenceList';
+import { IgnoredDifferences } from './ignoredDifferences';
 import { type Differences, DifferenceTally, namespaceName } from './selectDifferences';
 
 const input = inputOf({
@@ -30,13 +37,17 @@ const input = inputOf({
   from: argument(
     field.source(
       l10n.t(
-        'The earlier state: a snapshot, a write-ahead log, a connection, or a file of keys as for import. Default: the same keyspace.',
+        'The earlier state: a snapshot, a write-ahead log, a connection, or a file or a folder of keys. Default: the same keyspace.',
       ),
     ),
   ),
   ...dumpFields(),
   at: atField(),
   prefix: prefixOption(),
+  fromPrefix: inTerminal(
+    field.key(l10n.t('Compares this prefix with that of --prefix, such as staging with production.')),
+  ),
+  ...ignoreFields(),
   namespace: field.text(l10n.t('Only the objects of this Kubernetes namespace.')),
   allNamespaces: namespaceFields().allNamespaces,
   all: field.flag(l10n.t('Includes Events, Leases and other keys that change all the time.')),
@@ -53,7 +64,12 @@ interface WindowInput {
   readonly delimiter?: string;
 }
 
-export type DiffInput = ShapeType<typeof input> & WindowInput;
+export type DiffInput = ShapeType<typeof input> &
+  WindowInput &
+  ProjectInput & {
+    /** Set by a terminal if `from` is a folder of keys. An agent must not make etcdscope read one. */
+    readonly folder?: string | undefined;
+  };
 
 type Sides = Readonly<Record<Side, Source>>;
 
@@ -65,6 +81,11 @@ export const diffCapability: Capability<'keyspace', DiffInput, Differences> = {
   readsDumps: true,
   input,
   run: async (source, given, context) => {
+    if (given.folder !== undefined) {
+      refuseOptions(given, ['since', 'fromPrefix', 'namespace', 'format', 'partial'], shortened(given.from ?? ''));
+      const { revision } = await resolveSide(source, given.at, context);
+      return compareFolder(sourceAt(source, revision), { ...given, folder: given.folder }, context);
+    }
     const sides = { left: await openLeft(source, given, context), right: source };
     const request = given.request ?? (await resolveRequest(sides, given, context));
     const differences = await compare(sides, request, given, context);
@@ -81,8 +102,15 @@ export const diffCapability: Capability<'keyspace', DiffInput, Differences> = {
 };
 
 /** @throws EtcdscopeError `input.noEarlierState` if the input names none, and the errors of opening a source. */
-async function openLeft(source: Source, { request, from, since }: DiffInput, context: RunContext): Promise<Source> {
-  if (request?.left.connectionId === source.configuration.id || (from === undefined && since)) {
+async function openLeft(
+  source: Source,
+  { request, from, since, fromPrefix }: DiffInput,
+  context: RunContext,
+): Promise<Source> {
+  if (
+    request?.left.connectionId === source.configuration.id ||
+    (from === undefined && (since || fromPrefix !== undefined))
+  ) {
     return source;
   }
   const name = request?.left.connectionId ?? from;
@@ -100,7 +128,19 @@ async function resolveRequest(sides: Sides, given: DiffInput, context: RunContex
     resolveSide(sides.right, given.at, context),
   ]);
   const prefix = given.prefix === undefined ? choosePrefix(sides, context) : prefixFromInput(given.prefix);
-  return { left, right, prefix };
+  if (given.fromPrefix !== undefined && given.prefix === undefined) {
+    throw new EtcdscopeError('input.badOption', {
+      reason: 'requires',
+      name: optionName('fromPrefix'),
+      found: optionName('prefix'),
+    });
+  }
+  return {
+    left,
+    right,
+    prefix,
+    ...(given.fromPrefix !== undefined && { leftPrefix: prefixFromInput(given.fromPrefix) }),
+  };
 }
 
 /** A file of keys usually has only a part of a keyspace. All other keys of the cluster would be listed as created. */
@@ -134,7 +174,7 @@ async function resolveSide(source: Source, at: string | undefined, context: RunC
 async function compare(
   { left, right }: Sides,
   request: ComparisonRequest,
-  { namespace, codecs, delimiter, all, limit, skip }: DiffInput,
+  { namespace, codecs, delimiter, all, limit, skip, project, ignoreKey, ignoreField }: DiffInput,
   context: RunContext,
 ): Promise<Differences> {
   const codec = {
@@ -146,10 +186,17 @@ async function compare(
   };
   const etcdPrefixes = await prefixesOfSources(left, right);
   const tally = new DifferenceTally({ all, limit, skip }, etcdPrefixes);
+  // A file of keys does not say whether it is older than the cluster, or is meant to be imported.
+  const arePlaces = Boolean(left.dump ?? right.dump) || areTwoPlaces(request, left.configuration, right.configuration);
+  const { prefix, leftPrefix: otherPrefix } = request;
+  // What differs between two environments on purpose still counts as a change of one of them.
+  const rules = new KeyRules({ prefix, otherPrefix, ignoreKey, ignoreField, project: arePlaces ? project : undefined });
+  const ignoring = new IgnoredDifferences(rules, sides, etcdPrefixes, context);
   const [listed, isOtherCluster] = await Promise.all([
     listComparison(sides, request, context, {
       includes: key =>
         isNamed(context, key) && (namespace === undefined || namespaceName(key, etcdPrefixes) === namespace),
+      select: rules.ignoresAnything ? found => ignoring.select(found) : undefined,
       onDifference: difference => tally.add(difference),
     }),
     left !== right && areDifferentClusters(left, right),
@@ -162,8 +209,9 @@ async function compare(
     left: sideFacts(left, leftRevision),
     right: sideFacts(right, rightRevision),
     isOtherCluster,
-    // A file of keys does not say whether it is older than the cluster, or is meant to be imported.
-    arePlaces: Boolean(left.dump ?? right.dump) || areTwoPlaces(request, left.configuration, right.configuration),
+    arePlaces,
+    rules,
+    notes: presentItems([describeIgnored(rules, ignoring.counts)]),
     delimiter: delimiter ?? right.configuration.delimiter ?? '/',
     takenAt: Date.now(),
   });
