@@ -91,6 +91,7 @@ export function activate(context: vscode.ExtensionContext): void {
   own(registerHealth(services));
   own(registerAgents({ ...services, storageUri }));
   own(restoreTabs(services));
+  void later.then(part => own(part.followWorkspace(services, connectionServices.connectionSettings)));
   later
     .then(part => part.cleanUp(log, storageUri.fsPath, context.extensionPath))
     .catch(error => log.error('Cleaning up after earlier windows', error));

@@ -3,7 +3,7 @@
  * package.nls.json. Only All Tasks… loads this list; the rest of the extension imports only its type. paletteList.ts
  * selects the commands of the Command Palette.
  */
-import { contextKeys as context } from './ids';
+import { contextKeys as context, contextKeys } from './ids';
 import {
   type CommandEntry,
   editorTab,
@@ -270,6 +270,11 @@ export const commandList = {
       inTransfer('1_export@2', is('key'), several),
       search.row('3_copy@4'),
     ],
+  },
+  compareFolder: {
+    title: 'Compare with etcd',
+    palette: false,
+    menus: [explorer('3_etcd@2', isOnDisk, 'explorerResourceIsFolder', isAmong(contextKeys.keyFolders))],
   },
   copyToConnection: {
     title: 'Copy to Connection…',

@@ -66,6 +66,8 @@ export const contextKeys = {
   hiddenDocuments: 'etcdscope.hiddenDocuments',
   /** URIs of the open documents of decrypted values that are read-only until the user asks to edit them. */
   decryptedDocuments: 'etcdscope.decryptedDocuments',
+  /** URIs of the folders of keys in the workspace. */
+  keyFolders: 'etcdscope.keyFolders',
   hasSearch: 'etcdscope.hasSearch',
   isSearching: 'etcdscope.isSearching',
   canReplace: 'etcdscope.canReplace',

@@ -32,9 +32,14 @@ export async function exportConnections(services: ConnectionFeatureServices, tar
   );
 }
 
-export async function importConnections({ connectionSettings }: ConnectionFeatureServices): Promise<void> {
+/** @param given The settings of a workspace. Without it, the user chooses a file. */
+export async function importConnections(
+  { connectionSettings }: ConnectionFeatureServices,
+  given?: unknown,
+): Promise<void> {
   const title = l10n.t('Import Connections');
-  const [file] = await showFileDialog({ kind: 'open', title, filters: { JSON: ['json'] } });
+  const [file] =
+    given instanceof vscode.Uri ? [given] : await showFileDialog({ kind: 'open', title, filters: { JSON: ['json'] } });
   if (!file) {
     return;
   }

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '#capabilities/errorAbout';
-import { exportCapability } from '#capabilities/export/index';
+import { directoryOf, exportCapability } from '#capabilities/export/index';
 import { emptyBytes } from '#core/base/bytes';
 import { hasCode } from '#core/base/errors';
+import { findProject } from '#core/folders/projectFile';
 import type { ExportFormat } from '#core/inspection/exportKeys';
 import { keyText } from '#core/keyspace/keyText';
 import { plainSentence } from '#report/errors/plainSentence';
@@ -30,11 +31,13 @@ import {
   rangeOfRow,
   readerOfRows,
 } from '../shared/targets/selectedRows';
+import { describeExportedFolder } from './folders/describeExportedFolder';
 
 interface FormatItem extends vscode.QuickPickItem {
   /** Absent for a folder of files. */
   readonly format?: ExportFormat;
   readonly ending?: string;
+  readonly includeSecrets?: boolean;
 }
 
 /** Writes the keys of a connection, or of the selected rows, to a file that only its owner can read. */
@@ -72,27 +75,30 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
   }
   try {
     const shown = await shownSource(connections, connectionId);
-    const toFile = {
-      ...readerOfRows(shown.reader, rows),
-      wholePrefix,
-      ranges: rows.map(rangeOfRow),
-      path: uri.fsPath,
-      format,
-    };
-    const {
-      result: { count },
-      gaps,
-      notes,
-    } = await runInWindow(services, exportCapability, shown, { toFile }, { title: l10n.t('Exporting keys') });
+    const keys = { ...readerOfRows(shown.reader, rows), ranges: rows.map(rangeOfRow) };
+    const path = uri.fsPath;
+    const input = format
+      ? { toFile: { ...keys, wholePrefix, path, format } }
+      : {
+          toFolder: path,
+          includeSecrets: chosen.includeSecrets,
+          project: await findProject(path),
+          selected: {
+            ...keys,
+            prefix: wholePrefix ?? directoryOf(keys.ranges.map(({ key }) => key)),
+            onlyKeys: wholePrefix ? undefined : [],
+          },
+        };
+    const { result, gaps, notes } = await runInWindow(services, exportCapability, shown, input, {
+      title: l10n.t('Exporting keys'),
+    });
+    const { count, folder } = result;
     log.info(`Exported ${count} keys of ${connectionId} as ${format ?? 'folder'}`);
     const open = format === undefined ? l10n.t('Open Folder') : l10n.t('Open File');
     const command = format === undefined ? 'revealFileInOS' : 'vscode.open';
     const show = gaps.length > 0 ? showWarningMessage : showInformationMessage;
-    await offerCommands(show, [l10n.t('Exported {0}.', keysText(count)), ...gaps, ...notes].join(' '), [
-      open,
-      command,
-      uri,
-    ]);
+    const done = folder ? describeExportedFolder(folder) : l10n.t('Exported {0}.', keysText(count));
+    await offerCommands(show, [done, ...gaps, ...notes].join(' '), [open, command, uri]);
   } catch (error) {
     if (!hasCode(error, 'key.notFound', 'file.unwritable')) {
       throw errorAbout(error, { connectionId, prefix });
@@ -137,7 +143,12 @@ function formats(): readonly FormatItem[] {
       format: 'yaml',
       ending: 'yaml',
     },
-    { label: l10n.t('Folder'), detail: l10n.t('A file for each key, decoded and decrypted.') },
+    { label: l10n.t('Folder'), detail: l10n.t('A file for each key, for git. Secrets become placeholders.') },
+    {
+      label: l10n.t('Folder with Secrets'),
+      detail: l10n.t('The same, with all secrets and binary data. Whoever gets the files can read them.'),
+      includeSecrets: true,
+    },
     {
       label: l10n.t('Script'),
       detail: l10n.t('Commands for bash that write the keys with etcdctl.'),

@@ -4,9 +4,11 @@ import type { Services } from '../shared/services';
 
 const load = () => import('.');
 
-/** Registers the export of keys, and of Kubernetes objects for `kubectl apply`. */
+/** Registers the export of keys and of Kubernetes objects for `kubectl apply`, and the comparison of a folder. */
 export function register(services: Services): Disposable {
-  return registerCommands(services, ['exportKeys', 'exportManifests'], async (name, target, selected) =>
-    (await load())[name](services, target, selected),
+  return registerCommands(
+    services,
+    ['exportKeys', 'exportManifests', 'compareFolder'],
+    async (name, target, selected) => (await load())[name](services, target, selected),
   );
 }

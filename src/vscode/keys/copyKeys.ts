@@ -1,12 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { keyCopies } from '#capabilities/keys/index';
 import { prefixRange } from '#core/base/keyRange';
+import { KeyRules } from '#core/folders/keyRules';
 import { connectedSource, shownSource } from '../shared/connections/connectedSource';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import type { Services } from '../shared/services';
 import type { CopyTarget } from '../shared/targets/copyTarget';
 import { isKeyTarget } from '../shared/targets/keyTarget';
 import { readerOfRows } from '../shared/targets/selectedRows';
+import { findWorkspaceProject } from '../shared/workspace/workspaceProject';
 import { askSeconds } from '../shared/writes/askSeconds';
 import { offeringRetry } from './tryAgain';
 import { writeKeys } from './writeKeys';
@@ -32,7 +34,9 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
     ? { reader, selection: { keys: rows.map(({ key }) => key) } }
     : withPrefixes(readerOfRows(reader, rows));
   const copied = { source: await connectedSource(connections, first.connectionId), mapping, ...selected };
-  await writeKeys(services, to, (cluster, options) => keyCopies(cluster, copied, { ...options, askSeconds }));
+  const project = await findWorkspaceProject(mapping.to);
+  const rules = new KeyRules({ prefix: mapping.to, otherPrefix: mapping.from, project });
+  await writeKeys(services, to, (cluster, options) => keyCopies(cluster, copied, { ...options, askSeconds, rules }));
 }
 
 function withPrefixes({ reader, prefixes }: ReturnType<typeof readerOfRows>) {

@@ -6,4 +6,5 @@ export { identifyMachine } from './connections/identifyMachine';
 export { cleanUp } from './earlierWindows';
 export { Journal } from './storedJournal';
 export { watchFile } from './watchFile';
+export { followWorkspace } from './workspace/followWorkspace';
 export { RecentWrites } from './writes/recentWrites';

@@ -17,6 +17,7 @@ import { connectedSource } from '../../shared/connections/connectedSource';
 import { withWindowHost } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
 import { delimiterOf } from '../../shared/settings';
+import { findWorkspaceProject } from '../../shared/workspace/workspaceProject';
 
 export type ComparisonAnswer = Answer<DiffInput, Differences>;
 
@@ -40,7 +41,8 @@ export function runComparison(
   return withWindowHost(services, l10n.t('Comparing keys'), async host => {
     const source = await connectedSource(services.connections, request.right.connectionId);
     const delimiter = delimiterOf(source.configuration);
-    return runCapability(diffCapability, source, { all, limit: 0, request, codecs, delimiter }, host);
+    const project = await findWorkspaceProject(request.prefix);
+    return runCapability(diffCapability, source, { all, limit: 0, request, codecs, delimiter, project }, host);
   });
 }
 

@@ -1,6 +1,7 @@
 /** The differences of a comparison as the rows of Review Changes. Their values are read when they are needed. */
 
 import * as l10n from '@vscode/l10n';
+import { withIgnoredFieldsOf } from '#capabilities/keys/shared/ignoredParts';
 import { findOverwrittenSecrets } from '#capabilities/keys/shared/keptSecrets';
 import type { RowKeyspace } from '#capabilities/keys/shared/planRows';
 import {
@@ -108,11 +109,19 @@ export class DifferenceRows {
     } else {
       const before = this.isWritable ? right : left;
       const after = this.isWritable ? left : right;
-      const change = { key, before, value: after?.value, lease: after?.lease ?? 0n };
-      const isCopy = this.isWritable && this.compared.comparison.arePlaces;
+      const { rules, arePlaces } = this.compared.comparison;
+      const isCopy = this.isWritable && arePlaces;
+      const ruled =
+        after && rules && (await withIgnoredFieldsOf(this.keyspace, rules, { key, value: after.value, before }));
+      const losesField = after !== undefined && rules !== undefined && !ruled;
+      const change = { key, before, value: ruled ?? after?.value, lease: after?.lease ?? 0n };
       const hasSecret = isCopy && (await findOverwrittenSecrets(this.keyspace, [change])).size > 0;
-      row.hazards = presentItems([hasSecret && secretHazard(), ...hazards]);
-      row.isOptional ||= hasSecret;
+      row.hazards = presentItems([
+        hasSecret && secretHazard(),
+        losesField && l10n.t('Overwrites an ignored field'),
+        ...hazards,
+      ]);
+      row.isOptional ||= hasSecret || losesField;
       row.change = change;
       this.bytes += (left?.value.length ?? 0) + (right?.value.length ?? 0);
       if (left) {

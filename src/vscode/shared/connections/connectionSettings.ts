@@ -5,6 +5,7 @@ import { Emitter } from '#core/base/emitter';
 import { EtcdscopeError } from '#core/base/errors';
 import type { ConnectionConfiguration } from '#core/connections/connectionConfiguration';
 import { settings } from '#manifest/ids';
+import { markAsProduction } from '#sources/settings/connectionNamed';
 import { makeConnectionId, type ParsedConnections, parseConnections } from '#sources/settings/parseConnections';
 
 /** The fields of a connection that can be changed. Fields that are present but undefined are removed. */
@@ -17,6 +18,7 @@ export type ConnectionPatch = Partial<Omit<ConnectionConfiguration, 'id'>>;
 export class ConnectionSettings extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<ParsedConnections>());
   readonly onDidChange = this.changes.event;
+  productionNames: readonly string[] = [];
 
   constructor() {
     super();
@@ -30,7 +32,15 @@ export class ConnectionSettings extends DisposableOwner {
   }
 
   read(): ParsedConnections {
-    return parseConnections(this.setting());
+    return this.parse(this.setting());
+  }
+
+  /** Sets the connections that the repositories of the workspace mark as production. The setting stays as it is. */
+  setProductionNames(names: readonly string[]): void {
+    if (JSON.stringify(names) !== JSON.stringify(this.productionNames)) {
+      this.productionNames = names;
+      this.changes.fire(this.read());
+    }
   }
 
   /** Adds an entry at the end and returns its id. */
@@ -64,6 +74,12 @@ export class ConnectionSettings extends DisposableOwner {
     await this.write(this.entries().filter((_, index) => index !== position));
   }
 
+  private parse(setting: unknown): ParsedConnections {
+    const parsed = parseConnections(setting);
+    const connections = markAsProduction(parsed.connections, this.productionNames);
+    return { ...parsed, connections, ignored: markAsProduction(parsed.ignored, this.productionNames) };
+  }
+
   private setting(): unknown {
     return vscode.workspace.getConfiguration(settings.section).get<unknown>(settings.connections);
   }
@@ -91,7 +107,7 @@ export class ConnectionSettings extends DisposableOwner {
     await vscode.workspace
       .getConfiguration(settings.section)
       .update(settings.connections, entries, vscode.ConfigurationTarget.Global);
-    this.changes.fire(parseConnections(entries));
+    this.changes.fire(this.parse(entries));
   }
 }
 
