@@ -107,6 +107,7 @@ describe('manifest', () => {
         [commands.showSnapshotStatus, '3_etcd@2'],
         [commands.openLog, '3_etcd@3'],
         [commands.diagnose, '3_etcd@4'],
+        [commands.compareFolder, '3_etcd@5'],
       ],
     );
   });
