@@ -17,6 +17,15 @@ export const limitField = (
   ),
 ) => field.count(description, limit);
 
+/** For a command that can also print names, of which a pipe must get all. */
+export const streamLimitField = () =>
+  limitField(
+    l10n.t(
+      'The maximum number of entries, up to {max}. Default: {usual} in a report, and all in a plain list.',
+      numberTexts({ max: maxLimit, usual: defaultLimit }),
+    ),
+  );
+
 export const pageFields = () => ({
   limit: limitField(),
   skip: field.count(l10n.t('The number of entries to skip, for the next page.')),

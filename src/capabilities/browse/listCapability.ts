@@ -29,7 +29,7 @@ const input = inputOf({
   lease: leaseSelectionField(),
   delimiter: delimiterField(),
   at: atField(),
-  limit: limitField(),
+  limit: streamLimitField(),
   start: field.key(l10n.t('The entry to begin with, for the next page.')),
 });
 type Input = ShapeType<typeof input>;

@@ -91,7 +91,7 @@ export const hostCauseTexts = {
   }),
   'env-shadows-flag': ({ names, subject, each }) => ({
     title: l10n.t('{0} cannot start: a setting is given both as a flag and as a variable', names),
-    remedy: l10n.t('Set it in one place only, even if both values are the same. These commands keep the variable.'),
+    remedy: l10n.t('Set it in one place only, even if both values are the same. The printed commands keep the variable.'),
     steps: each((node, { files }) => {
       const all = files.flatMap(({ settings }) => settings?.settings ?? []);
       const both = all
@@ -332,7 +332,7 @@ export const hostCauseTexts = {
   'cert-key-mismatch': ({ cluster, names, inspect }) => ({
     title: l10n.t('{0} cannot start: a private key does not belong to its certificate', names),
     remedy: l10n.t(
-      'Install a certificate and a key that belong together. These commands print nothing for such a pair.',
+      'Install a certificate and a key that belong together. The printed commands have no output for such a pair.',
     ),
     steps: inspect((_, member) =>
       ['', 'peer-'].flatMap(side => {

@@ -57,6 +57,7 @@ const input = inputOf({
   matchCase: field.flag(l10n.t('In values, upper and lower case differ.')),
   at: atField(),
   ...pageFields(),
+  limit: streamLimitField(),
 });
 type Input = ShapeType<typeof input>;
 

@@ -80,7 +80,7 @@ export interface Unchecked {
 }
 
 /**
- * The result of a validation. An object without refusals can still be invalid: docs/reference/values.md lists the rules that are
+ * The result of a validation. An object without refusals can still be invalid: docs/reference/keys.md lists the rules that are
  * never checked.
  */
 export interface Validation {

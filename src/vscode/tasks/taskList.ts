@@ -154,6 +154,13 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
   ],
 ];
 
+/** Returns all groups with their commands, whether or not these apply now. */
+export function listGroups(): readonly (readonly [label: string, words: Words])[] {
+  const grouped = groups();
+  const others = Object.keys(commandList).filter(name => !grouped.some(([, words]) => name in words));
+  return [...grouped, [l10n.t('More'), Object.fromEntries(others.map(name => [name, '']))]];
+}
+
 /**
  * Returns the commands whose conditions for the palette are true, in groups. Those that are in no group come last.
  * @param value returns the value of a name in a `when` clause.
@@ -169,9 +176,7 @@ export function offeredTasks(
     const { palette = [] }: CommandEntry = commandList[name];
     return palette && name !== 'allTasks' && palette.every(condition => isTrue(condition, value));
   };
-  const grouped = groups();
-  const others = Object.keys(commandList).filter(name => !grouped.some(([, words]) => name in words));
-  return [...grouped, [l10n.t('More'), Object.fromEntries(others.map(name => [name, '']))] as const]
+  return listGroups()
     .map(([label, words]) => ({
       label,
       tasks: (Object.entries(words) as [keyof typeof commandList, string][])

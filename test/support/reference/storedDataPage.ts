@@ -13,7 +13,7 @@ const places: Readonly<Record<StoragePlace, readonly [title: string, introductio
   workspace: ["VS Code's state for each workspace", ''],
   editor: [
     'What VS Code restores with a window',
-    'VS Code also keeps [unsaved texts](../../SECURITY.md#unsaved-changes).',
+    'VS Code also keeps [unsaved texts](../threat-model.md#unsaved-changes).',
   ],
   extension: [
     'The folder of the extension',
@@ -21,7 +21,7 @@ const places: Readonly<Record<StoragePlace, readonly [title: string, introductio
   ],
   cache: [
     'The cache folder',
-    'These are private folders in `~/.cache/etcdscope`. After a crash, they show what was interrupted. The usual folder for temporary copies is\n`etcdscope-UID` in the temporary folder of the system. The command line also keeps a [code cache](../../SECURITY.md#the-code-cache), which no other build reads.',
+    'These are private folders in `~/.cache/etcdscope`. After a crash, they show what was interrupted. The usual folder for temporary copies is\n`etcdscope-UID` in the temporary folder of the system. The command line also keeps a [code cache](../threat-model.md#the-code-cache), which no other build reads.',
   ],
   state: [
     'The state folder',

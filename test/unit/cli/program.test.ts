@@ -32,14 +32,6 @@ describe('the front ends of the capabilities', () => {
     }
   });
 
-  it('are all in the documentation', () => {
-    const page = read('docs/reference/command-line.md');
-    assert.deepEqual(
-      capabilityNames.filter(name => !page.includes(`\`${name}`)),
-      [],
-    );
-  });
-
   it('give each argument of a tool one type, and only the tool that prepares changes has any', async () => {
     assert.deepEqual(Object.keys(tools), agentTools);
     for (const [tool, { choices }] of Object.entries(tools)) {

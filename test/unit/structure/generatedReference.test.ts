@@ -18,6 +18,10 @@ describe('the generated reference', function () {
     assertGolden('docs/reference/commands.md', await createCommandsPage());
   });
 
+  it('has each command and shortcut of VS Code', () => {
+    assertGolden('docs/reference/window-commands.md', createWindowCommandsPage());
+  });
+
   it('has each health check', () => {
     assertGolden('docs/reference/health-checks.md', createHealthChecksPage());
   });

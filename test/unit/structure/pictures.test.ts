@@ -43,6 +43,7 @@ describe('the documentation', () => {
       'README.md',
       'CONTRIBUTING.md',
       'SECURITY.md',
+      'CHANGELOG.md',
       'package.nls.json',
       'package.nls.zh-cn.json',
       ...inDocs('.md').map(name => `docs/${name}`),
@@ -81,13 +82,22 @@ describe('the documentation', () => {
     assert.deepEqual(missing, []);
   });
 
-  it('has a reference page for each subject', () => {
-    const subjects = readdirSync(join(repositoryRoot, 'src/vscode')).filter(
-      name => !['shared', 'tasks'].includes(name),
-    );
-    assert.deepEqual(
-      subjects.filter(name => !inDocs('.md').includes(`reference/${name}.md`)),
-      [],
-    );
+  it('names only commands that exist', () => {
+    const manifest = Object.values<string>(JSON.parse(read('package.nls.json')));
+    const titles = new Set(manifest.map(title => title.replace(/ \(.*\)$/, '').replace(/…$/, '')));
+    const labels = readdirSync(join(repositoryRoot, 'src'), { recursive: true, encoding: 'utf8' })
+      .filter(name => name.endsWith('.ts'))
+      .map(name => read(`src/${name}`))
+      .join();
+    const pages = ['README.md', 'package.nls.json', ...inDocs('.md').map(name => `docs/${name}`)];
+    const unknown = pages.flatMap(page => {
+      const text = read(page).replaceAll(/\s+/g, ' ');
+      const commands = [...text.matchAll(/(?:\*\*|`)etcd: ([A-Z][^*`]*?)…?(?:\*\*|`)/g)];
+      const tasks = [...text.matchAll(/All Tasks…(?:\*\*|`) › \*\*([^*]*?)…?\*\*/g)];
+      // Any other name with an ellipsis can also be a button. One with a number is only an example.
+      const buttons = [...text.matchAll(/\*\*([A-Z][^*\d]*\w)…\*\*/g)].filter(([, name]) => !labels.includes(`${name}…`));
+      return [...commands, ...tasks, ...buttons].flatMap(([, name = '']) => (titles.has(name) ? [] : `${page}: ${name}`));
+    });
+    assert.deepEqual(unknown, []);
   });
 });

@@ -33,7 +33,7 @@ export type WatchEnd = { readonly kind: 'flood' | 'refused' } | { readonly kind:
 /** Milliseconds between two confirmations. */
 const confirmationInterval = 3000;
 
-/** Milliseconds after which a span that was not confirmed again is no longer current. docs/reference/limits.md promises this. */
+/** Milliseconds after which a span that was not confirmed again is no longer current. docs/reference/live-views.md promises this. */
 const maxUnconfirmed = 8000;
 
 /** Nobody can read more than this, and polling then costs less than decoding every value. */

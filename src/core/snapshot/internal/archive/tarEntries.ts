@@ -3,7 +3,7 @@
  * for everything that is not the content of a file: a small compressed archive can contain millions of headers, and
  * headers of any length.
  *
- * The package tar-stream (3.3) cannot replace this. SECURITY.md promises that corrupted content is refused or marked,
+ * The package tar-stream (3.3) cannot replace this. The threat model promises that corrupted content is refused or marked,
  * but the package reports no error for a corrupted pax header, whose file then has a different name, or for an archive
  * that is truncated between two files. A write-ahead log would silently lack a segment.
  * test/unit/sources/unpackLog.test.ts shows both, and fails when the package changes.
