@@ -77,7 +77,7 @@ export async function applyChange(
   if (outcome) {
     const code = await reportOutcome(outcome, isSimple(change), session);
     const revisions = formatRevisions(outcome.revisions ?? []);
-    if (revisions !== '' && (change.plan?.count ?? 0) > 1 && !isJson) {
+    if (revisions !== '' && ((change.plan?.count ?? 0) > 1 || !isSimple(change)) && !isJson) {
       terminal.warn(`To take this back: ${commandOnSameCluster(`revert ${revisions}`, session)}`);
     }
     if (outcome.undo) {

@@ -35,7 +35,12 @@ export async function addProject({ effect, input }: AnyCapability, values: Value
   const ofCommand = await findProject(process.cwd());
   const project = (folder === undefined ? undefined : await findProject(folder)) ?? ofCommand;
   session.options = { ...options, productionNames: listProductionNames([ofCommand, project]) };
-  const added = { ...values, project, ...(isFolder && { folder }), isDryRun: options.dryRun };
+  const added = {
+    ...values,
+    project,
+    ...(isFolder && compares && { from: undefined, folder: named }),
+    isDryRun: options.dryRun,
+  };
   if (options.environment === undefined) {
     return added;
   }

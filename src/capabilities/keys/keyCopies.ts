@@ -92,6 +92,7 @@ export async function copiedStates(
     return refusedChange(...omitted);
   }
   const ruled = rules && (await applyRules(cluster, rules, copies, writing));
+  const refused = ruled?.refused ?? [];
   const notes = presentItems([ruled && describeIgnored(rules, ruled.ignored)]);
   const from = shortened(source.configuration.name);
   const to = shortened(cluster.configuration.name);
@@ -109,9 +110,10 @@ export async function copiedStates(
         : l10n.t('Copied {0} of {1} to {2}.', keys, total, to),
     nothing: keys => [l10n.t('There is nothing to copy: all {0} are already the same.', keys), ...notes].join(' '),
     notes,
-    omitted: ruled?.refused.length
-      ? [`${l10n.t('⚠ NOT WRITTEN: {0}.', namesOf(ruled.refused))} ${unkeptFieldText()}`]
-      : [],
+    omitted: {
+      count: refused.length,
+      lines: refused.length > 0 ? [`${l10n.t('⚠ NOT WRITTEN: {0}.', namesOf(refused))} ${unkeptFieldText()}`] : [],
+    },
     warnings: [...omitted, ...(await corruptionLines(source)).map(line => line.replace(/^⚠ /, ''))],
     isFromOtherCluster: hasObjects && (await isFromOtherCluster(cluster, source)),
   };

@@ -51,8 +51,8 @@ export interface WritingTexts extends PlanTexts {
   readonly notes?: readonly string[];
   /** Lines that the outcome repeats. */
   readonly warnings?: readonly string[];
-  /** Lines that name the keys which were wanted, but cannot be written. */
-  readonly omitted?: readonly string[];
+  /** The keys that were wanted, but cannot be written, with the lines that name them. */
+  readonly omitted?: { readonly count: number; readonly lines: readonly string[] };
   /** True if the keys belong to a different Kubernetes cluster. */
   readonly isFromOtherCluster?: boolean;
 }
@@ -157,7 +157,7 @@ async function comparedWrites(
       )
     : undefined;
   const changes = returning?.changes.map(({ change }) => change) ?? different;
-  const refused = texts.omitted ?? [];
+  const { lines: refused = [], count: refusedCount = 0 } = texts.omitted ?? {};
   const omitted = presentItems([
     ...refused,
     lostText,
@@ -228,7 +228,7 @@ async function comparedWrites(
     ...refused,
     ...(texts.warnings ?? []),
   ]);
-  const wanted = keysText(changes.length + kept.size + (omitsHeld ? held.length : 0));
+  const wanted = keysText(changes.length + refusedCount + kept.size + (omitsHeld ? held.length : 0));
   const done: PlanTexts['done'] = (count, _all, example) =>
     presentItems([texts.done(count, wanted, example), keptText]).join(' ');
   const change: ClusterChange = {

@@ -38,10 +38,13 @@ export function nameOfPath(path: string, isWholeKey: boolean): Uint8Array | unde
   return bytesOfEscapedText(isWholeKey && !isRelative ? `/${name}` : name);
 }
 
+/** What Windows, editors and merges leave behind. The same names of keys are escaped. */
+const leftover = /^(?:thumbs\.db|desktop\.ini)$|~$|\.(?:orig|rej|bak|swp)$/i;
+
 /** Returns true for what people and their programs keep beside the keys. */
 export function isOtherFile(path: string, isFolder: boolean): boolean {
   const name = path.slice(path.lastIndexOf('/') + 1);
-  return name.startsWith('.') || (!isFolder && (isReadme(path) || /^(?:thumbs\.db|desktop\.ini)$/i.test(name)));
+  return name.startsWith('.') || (!isFolder && (isReadme(path) || leftover.test(name)));
 }
 
 function isReadme(path: string): boolean {
@@ -126,7 +129,7 @@ const deviceOfWindows = /^(?:con|prn|aux|nul|conin\$|conout\$|(?:com|lpt)[\d¹²
 function safeName(segment: string): string {
   // On macOS, git composes the characters of each name.
   const composed = segment === segment.normalize('NFC') ? segment : segment.replaceAll(/\P{ASCII}/gu, escapeAll);
-  const name = composed.replace(deviceOfWindows, escapeFirst).replaceAll(/^\.|[<>:"|?*{]|~(?=\d)|[. ]$/g, escapeAll);
+  const name = composed.replace(deviceOfWindows, escapeFirst).replaceAll(/^\.|[<>:"|?*{]|~(?=\d)|[.~ ]$/g, escapeAll);
   return Buffer.byteLength(name) <= maxName ? name : shortName(name);
 }
 

@@ -120,7 +120,8 @@ describe('a folder of keys', () => {
     await put({ '/app/locks/1': 'x', '/apple': '1' });
     rmSync(join(root, 'keys/gone'));
     write('keys/a', '2\n');
-    write('keys/new/key', 'on');
+    write('keys/new/key', 'on\n');
+    write('keys/a~', '1');
     const before = await readKeys();
     assert.match(await run('diff keys', 1), /1 different.*\/app\/a different: "?2"? → "?1/);
     assert.match(
@@ -210,6 +211,25 @@ describe('a folder of keys', () => {
     await run('put /app/new --file keys/new --skip-validation --yes', 2);
   });
 
+  it('deletes nothing while a key is refused, which can be the new name of a secret', async () => {
+    await exportKeys({ 'auth/password': 'hunter2', uses: 'auth' });
+    git(root, 'mv', 'keys/auth', 'keys/login');
+    write('keys/uses', 'login');
+    assert.match(
+      await run('apply keys --prune --yes', 1),
+      /Changed 1 of 3 keys.*NOT DELETED.*auth\/password.*etcdscope revert/,
+    );
+    assert.equal((await readKeys())['auth/password'], 'hunter2');
+    await put({ '/app/login/password': 'hunter2' });
+    assert.match(await run('apply keys --prune --dry-run'), /SECRETS ARE DELETED with: '\/app\/auth\/password'/);
+  });
+
+  it('names an ignored file whose key does not exist', async () => {
+    await exportKeys({ 'web/url': 'a' });
+    write('keys/api/url', 'b');
+    assert.match(await run('diff keys --prefix /app/ --ignore-key */url'), /missing in the cluster: '\/app\/api\/url'/);
+  });
+
   it('exports Kubernetes objects for reading, without their secrets, and does not apply them', async () => {
     const metadata = { name: 'db', namespace: 'shop' };
     await put({
@@ -283,6 +303,7 @@ describe('a folder of keys', () => {
       assert.deepEqual([read('keys/token'), existsSync(join(root, 'keys/staging'))], ['public-1', false]);
       commitAll(root);
       assert.match(await inRepository('diff staging --environment prod', 1), /routes\/1 different: uri \/b → \/a /);
+      await inRepository('diff keys --environment prod');
       write('keys/routes/1', route(5, { uri: '/c' }));
       for (const line of [
         'apply keys --environment prod',

@@ -1,7 +1,11 @@
 /** Plans what makes a prefix as its folder is. */
 
 import * as l10n from '@vscode/l10n';
+import { compareBytes } from '#core/base/bytes';
 import { groupBy, presentItems } from '#core/base/collections';
+import { yieldIfDue } from '#core/base/eventLoop';
+import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
+import { hasSecret } from '#core/values/concealValue';
 import { namesOf, quoted } from '#report/keyInput';
 import { firstTexts, keysText, shortened } from '#report/messageText';
 import { type ClusterChange, refusedChange } from '../../clusterChange';
@@ -42,14 +46,15 @@ export async function folderChange(
         optionName('prune'),
       ),
   ]);
-  const refused = groupBy(chosen, ({ problem }) => problem);
-  const omitted = [...refused].flatMap(([problem, keys]) => {
-    const names = keys.map(({ key }) => quoted(key)).join(', ');
-    return problem ? [`${l10n.t('⚠ NOT WRITTEN: {0}.', names)} ${describeProblem(problem)}`] : [];
-  });
-  const desired = chosen
-    .filter(({ value, problem }) => !problem && (value || prune))
+  const refused = chosen.filter(({ problem }) => problem);
+  // A refused key can be the new name of a deleted one, whose secret only the cluster has.
+  const spared = prune && refused.length > 0 ? extra : [];
+  const deleted = prune && refused.length === 0 ? extra : [];
+  const desired = [...chosen.filter(({ value, problem }) => value && !problem), ...deleted]
+    .sort((a, b) => compareBytes(a.key, b.key))
     .map(({ key, value, before }) => ({ key, value, basedOn: { state: before } }));
+  const omitted = { count: refused.length + spared.length, lines: describeOmissions(refused, spared) };
+  notes.unshift(...(await describeDeletedSecrets(deleted, cluster.etcdPrefixes)));
   const texts: WritingTexts = {
     source: l10n.t('From: {0}, for {1}', shortened(folder.path), quoted(prefix)),
     question: keys => l10n.t('Change {0} in {1}?', keys, shortened(cluster.configuration.name)),
@@ -62,6 +67,34 @@ export async function folderChange(
     omitted,
   };
   return keyWrites(cluster, desired, texts, { ...options, secrets: 'named' });
+}
+
+function describeOmissions(refused: readonly DriftedKey[], spared: readonly DriftedKey[]): readonly string[] {
+  const nameAll = (keys: readonly DriftedKey[]) => keys.map(({ key }) => quoted(key)).join(', ');
+  const lines = [...groupBy(refused, ({ problem }) => problem)].map(
+    ([problem, keys]) => problem && `${l10n.t('⚠ NOT WRITTEN: {0}.', nameAll(keys))} ${describeProblem(problem)}`,
+  );
+  return presentItems([
+    ...lines,
+    spared.length > 0 && l10n.t('⚠ NOT DELETED while other keys cannot be written: {0}.', nameAll(spared)),
+  ]);
+}
+
+/** Git has only their placeholders, so reverting the commit would not bring them back. */
+async function describeDeletedSecrets(
+  deleted: readonly DriftedKey[],
+  etcdPrefixes: EtcdPrefixes,
+): Promise<readonly string[]> {
+  const keys: Uint8Array[] = [];
+  for (const { key, before } of deleted) {
+    await yieldIfDue();
+    if (before && hasSecret(key, before.value, etcdPrefixes)) {
+      keys.push(key);
+    }
+  }
+  return keys.length > 0
+    ? [l10n.t('⚠ SECRETS ARE DELETED with: {0}. Git may have only their placeholders.', namesOf(keys))]
+    : [];
 }
 
 /** The maximum number of files whose errors are named. */

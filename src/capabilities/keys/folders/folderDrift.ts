@@ -52,6 +52,8 @@ export interface Drift {
   /** The keys that differ from their files, and have got a lease. */
   readonly leasedWithFile: readonly Uint8Array[];
   readonly ignored: IgnoredCounts;
+  /** The ignored keys that have a file, and do not exist. */
+  readonly missing: readonly Uint8Array[];
 }
 
 /** The number of files that are open at a time. */
@@ -85,9 +87,9 @@ export async function findDrift(reader: KeyspaceReader, request: DriftRequest, c
     await yieldIfDue();
     await finder.add(concatBytes(prefix, file.name), file, undefined);
   }
-  const { keys, same, leased, leasedWithFile, ignored } = finder;
+  const { keys, same, leased, leasedWithFile, ignored, missing } = finder;
   keys.sort((a, b) => compareBytes(a.key, b.key));
-  return { folder, prefix, rules, revision, keys, same, leased, leasedWithFile, ignored };
+  return { folder, prefix, rules, revision, keys, same, leased, leasedWithFile, ignored, missing };
 }
 
 /** @throws EtcdscopeError `folder.invalid` for a prefix such as `/app`, which also covers `/apple`. */
@@ -126,6 +128,7 @@ async function readFiles(folder: KeyFolder, { signal }: RunContext): Promise<Map
 class DriftFinder {
   readonly keys: DriftedKey[] = [];
   readonly leasedWithFile: Uint8Array[] = [];
+  readonly missing: Uint8Array[] = [];
   readonly ignored = { keys: 0, fields: 0 };
   same = 0;
   leased = 0;
@@ -142,6 +145,9 @@ class DriftFinder {
       this.same++;
     } else if (this.rules.ignoresKey(key)) {
       this.ignored.keys++;
+      if (!before) {
+        this.missing.push(key);
+      }
     } else if (registryOfKey(key, this.etcdPrefixes) !== undefined) {
       throw new EtcdscopeError('folder.invalid', { reason: 'kubernetes', path: this.folder.path });
     } else if (file) {
@@ -218,9 +224,14 @@ export function describeProblem(problem: NonNullable<DriftedKey['problem']>): st
 }
 
 /** Returns what a comparison has left out, as sentences. */
-export function listDriftNotes({ leased, leasedWithFile, ignored, rules }: Drift): readonly string[] {
+export function listDriftNotes({ leased, leasedWithFile, ignored, missing, rules }: Drift): readonly string[] {
   return presentItems([
     describeIgnored(rules, ignored),
+    missing.length > 0 &&
+      l10n.t(
+        '⚠ Ignored by a rule, and missing in the cluster: {0}. If a program needs them, write them with put.',
+        namesOf(missing),
+      ),
     leased > 0 && leasedText(leased),
     leasedWithFile.length > 0 &&
       l10n.t('Left out although their files differ, because they now have a lease: {0}.', namesOf(leasedWithFile)),

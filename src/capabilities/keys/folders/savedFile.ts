@@ -37,11 +37,22 @@ export function withoutEditorMarks(
     return content;
   }
   const normal = isVerbatim || (stored && !isNormal(stored)) ? content : normalizeText(content);
-  return (stored && withoutAddedLineEnd(key, normal, stored, etcdPrefixes)) ?? normal;
+  if (stored) {
+    return withoutAddedLineEnd(key, normal, stored, etcdPrefixes) ?? normal;
+  }
+  return !isVerbatim && isOneEndedLine(normal) ? normal.subarray(0, -1) : normal;
+}
+
+/** A program that reads a name or an address takes the line break after it for a part of it. */
+function isOneEndedLine(content: Uint8Array): boolean {
+  return /^\P{Cc}+\n$/u.test(textFromBytes(content) ?? '');
 }
 
 /** Returns true if a value must be marked, because it would otherwise be taken for a slip. */
 export async function needsVerbatim(key: Uint8Array, content: Uint8Array): Promise<boolean> {
+  if (isOneEndedLine(content) && textFromBytes(content) !== `${plainPlaceholder}\n`) {
+    return true;
+  }
   return !isNormal(content) || (await findSlip({ key, content, stored: undefined, isVerbatim: false })) !== undefined;
 }
 

@@ -20,8 +20,6 @@ import { type Differences, DifferenceTally } from './selectDifferences';
 type FolderInput = Selection &
   Pick<RuleSources, 'project' | 'ignoreKey' | 'ignoreField'> & {
     readonly folder: string;
-    /** The folder as the user has named it. */
-    readonly from?: string | undefined;
     readonly prefix?: string | undefined;
   };
 
@@ -50,7 +48,7 @@ export async function compareFolder(source: Source, input: FolderInput, context:
     request: { left: { connectionId: '' }, right: { connectionId: configuration.id }, prefix },
     namespace: undefined,
     left: {
-      source: { name: input.from ?? input.folder, revision: 0n, isDump: true },
+      source: { name: input.folder, revision: 0n, isDump: true },
       isEstimate: false,
       isWritable: false,
       generation: undefined,

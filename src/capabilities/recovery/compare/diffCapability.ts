@@ -67,7 +67,7 @@ interface WindowInput {
 export type DiffInput = ShapeType<typeof input> &
   WindowInput &
   ProjectInput & {
-    /** Set by a terminal if `from` is a folder of keys. An agent must not make etcdscope read one. */
+    /** Set by a terminal instead of `from` if that is a folder of keys. An agent must not make etcdscope read one. */
     readonly folder?: string | undefined;
   };
 
@@ -82,7 +82,7 @@ export const diffCapability: Capability<'keyspace', DiffInput, Differences> = {
   input,
   run: async (source, given, context) => {
     if (given.folder !== undefined) {
-      refuseOptions(given, ['since', 'fromPrefix', 'namespace', 'format', 'partial'], shortened(given.from ?? ''));
+      refuseOptions(given, ['since', 'fromPrefix', 'namespace', 'format', 'partial'], shortened(given.folder));
       const { revision } = await resolveSide(source, given.at, context);
       return compareFolder(sourceAt(source, revision), { ...given, folder: given.folder }, context);
     }
