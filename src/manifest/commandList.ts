@@ -274,7 +274,7 @@ export const commandList = {
   compareFolder: {
     title: 'Compare with etcd',
     palette: false,
-    menus: [explorer('3_etcd@5', isOnDisk, 'explorerResourceIsFolder', isAmong(contextKeys.keyFolders))],
+    menus: [explorer('3_etcd@5', isOnDisk, 'explorerResourceIsFolder', `resourcePath in ${contextKeys.keyFolders}`)],
   },
   copyToConnection: {
     title: 'Copy to Connection…',

@@ -66,7 +66,7 @@ export const contextKeys = {
   hiddenDocuments: 'etcdscope.hiddenDocuments',
   /** URIs of the open documents of decrypted values that are read-only until the user asks to edit them. */
   decryptedDocuments: 'etcdscope.decryptedDocuments',
-  /** URIs of the folders of keys in the workspace. */
+  /** The paths of the folders of keys in the workspace. Their URIs differ between a window and a remote extension. */
   keyFolders: 'etcdscope.keyFolders',
   hasSearch: 'etcdscope.hasSearch',
   isSearching: 'etcdscope.isSearching',

@@ -80,7 +80,10 @@ describe('editing keys by hand', function () {
     await openKey('config');
     await typeOver(page, '{"mine": "30"}');
     await save(page);
-    assert.match(await dialogText(page), /^Programs that read '\/shop\/config' can fail.*mine/s);
+    assert.match(
+      await dialogText(page),
+      /^'\/shop\/config' has problems.*⚠ 'mine' has the type string.*mine 30 → "30"/s,
+    );
     await screenshot('changed type');
     assert.equal(await value('/shop/config'), '{"mine": 30}');
     await pressDialogButton(page, 'Save Anyway');
@@ -110,6 +113,7 @@ describe('editing keys by hand', function () {
     await page.locator('.monaco-diff-editor .editor.modified .view-lines:not(.line-delete)').click();
     await save(page);
     await pressDialogButton(page, 'Overwrite');
+    await pressDialogButton(page, 'Save');
     await eventually('the value to be overwritten', async () =>
       assert.equal(await value('/shop/same'), 'edited by me'),
     );
@@ -146,6 +150,7 @@ describe('editing keys by hand', function () {
     assert.equal(await value('/shop/carts/new'), undefined);
     await typeOver(page, 'first');
     await save(page);
+    await pressDialogButton(page, 'Save');
     await eventually('the new key', async () => assert.equal(await value('/shop/carts/new'), 'first'));
     await treeRow(page, 'carts').filter({ hasText: '13' }).waitFor();
   });

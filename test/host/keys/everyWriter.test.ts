@@ -136,6 +136,8 @@ describe('everything that writes a value @slow', function () {
       write: async ({ key, value }) => {
         const { document } = await vscode.window.showTextDocument(uriOf(key));
         try {
+          // VS Code can still have the text of the previous offer.
+          await inWindow('workbench.action.files.revert');
           const edit = new vscode.WorkspaceEdit();
           edit.replace(document.uri, new vscode.Range(0, 0, document.lineCount, 0), value);
           await vscode.workspace.applyEdit(edit);

@@ -397,7 +397,7 @@ describe('creating and deleting keys', function () {
       await cluster.put('/many', 'a key beside');
       const { dialogs } = await answering(this, ['Delete 3 Keys'], () => run(commands.deletePrefix, prefix('/many/')));
       assert.match(dialogs[0]?.message ?? '', /3 keys with the prefix '\/many\/'/);
-      assert.match(dialogs[0]?.detail ?? '', /'\/many\/0'\n'\/many\/1'\n'\/many\/2'$/);
+      assert.match(dialogs[0]?.detail ?? '', /'\/many\/0', '\/many\/1', '\/many\/2'$/);
       assert.deepEqual([await count(), valueText(await cluster.get('/many'))], [1, 'a key beside']);
     });
 
@@ -431,7 +431,7 @@ describe('creating and deleting keys', function () {
     it('wants the prefix typed for more than ten keys', async function () {
       await putMany('/many/', 11);
       const wrong = await typing(this, '/many', ['Delete 11 Keys'], () => run(commands.deletePrefix, prefix('/many/')));
-      assert.match(wrong.dialogs[0]?.detail ?? '', /and 1 more$/);
+      assert.match(wrong.dialogs[0]?.detail ?? '', /'\/many\/10', …$/);
       assert.equal(await count(), 11);
       await typing(this, '/many/', ['Delete 11 Keys'], () => run(commands.deletePrefix, prefix('/many/')));
       assert.equal(await count(), 0);

@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '#core/base/bytes';
 import { commands } from '#manifest/commands';
+import { eventually } from '#test/support/eventually';
 import { temporaryFolder } from '#test/support/temporaryFolder';
+import { openReview } from '../reviewPages';
 import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
 import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
@@ -58,7 +60,7 @@ describe('leases, and commands for values', function () {
     assert.equal(messages.at(-1), "'/session' no longer expires.");
   });
 
-  it('are part of the preview of an import, also if the values stay the same', async function () {
+  it('are part of the preview of an import, also if the values stay the same', async () => {
     const { store } = cluster;
     const lease = await store.leases.grant(3600);
     const put = async (name: string, id = 0n) =>
@@ -75,24 +77,20 @@ describe('leases, and commands for values', function () {
       ];
       await writeFile(file, records.map(record => JSON.stringify(record)).join('\n'));
       scriptDialogs({ open: file, input: '2h' });
-      const { dialogs } = await answering(this, ['Grant New Leases…', 'Include Leased Keys…', 'Show Changes'], () =>
-        run(commands.importKeys, { connectionId: 'writable' }),
-      );
-      assert.match(dialogs[0]?.detail ?? '', /^NOT WRITTEN, because they now have a different lease.*'\/session'/m);
-      assert.equal(dialogs[0]?.choices[0], 'Import');
-      assert.match(
-        dialogs[0]?.detail ?? '',
-        /^NOT WRITTEN, because their leases do not exist in this cluster: '\/gone'\.$/m,
-      );
-      const detail = dialogs[2]?.detail ?? '';
-      assert.match(detail, /^⚠ OVERWRITTEN, although they belong to running processes: '\/session'/m);
-      assert.match(detail, /^DELETED when their leases expire: 1 key\. The first lease expires in \d+ min/m);
-      assert.match(detail, /^New leases: 1, .* DELETED when they expire: 1 key\./m);
-      assert.match(detail, /^No longer expire: 1 key\.$/m);
-      const preview = vscode.window.activeTextEditor?.document.getText() ?? '';
-      assert.match(preview, /^\+ \/gone {2}new · will be deleted in 2 h.*, when its lease expires$/m);
-      assert.match(preview, /^~ \/kept {2}will be deleted in \d+ min.*, when its lease expires$/m);
-      assert.match(preview, /^~ \/session {2}no longer expires$/m);
+      const page = await openReview(commands.importKeys, { connectionId: 'writable' });
+      assert.match(page.lines, /^⚠ NOT WRITTEN, because they now have a different lease.*'\/session'/m);
+      assert.match(page.lines, /^⚠ NOT WRITTEN, because their leases do not exist in this cluster: '\/gone'\.$/m);
+      await page.press('Grant New Leases…');
+      await page.press('Include Leased Keys…');
+      await eventually('all rows', () => assert.equal(page.texts.length, 3));
+      assert.match(page.lines, /^⚠ OVERWRITTEN, although they belong to running processes: '\/session'/m);
+      assert.match(page.lines, /^DELETED when their leases expire: 1 key\. The first lease expires in \d+ min/m);
+      assert.match(page.lines, /^New leases: 1, .* DELETED when they expire: 1 key\./m);
+      assert.match(page.lines, /^No longer expire: 1 key\.$/m);
+      const [gone = '', kept = '', session = ''] = page.texts;
+      assert.match(gone, /create \/gone ⚠ will be deleted in 2 h.*, when its lease expires$/);
+      assert.match(kept, /overwrite \/kept ⚠ will be deleted in \d+ min.*, when its lease expires$/);
+      assert.match(session, /overwrite \/session ⚠ no longer expires$/);
     } finally {
       await store.leases.revoke(lease);
     }
@@ -139,7 +137,7 @@ describe('leases, and commands for values', function () {
     assert.ok(await cluster.get('/worker/2'));
 
     const { dialogs } = await answering(this, ['Revoke'], revoke);
-    assert.match(dialogs[0]?.detail ?? '', /'\/worker\/1'\n'\/worker\/2'$/);
+    assert.match(dialogs[0]?.detail ?? '', /'\/worker\/1', '\/worker\/2'$/);
     assert.deepEqual([await cluster.get('/worker/1'), await cluster.get('/worker/2')], [undefined, undefined]);
   });
 

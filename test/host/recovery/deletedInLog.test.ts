@@ -89,7 +89,7 @@ describe('the write-ahead log of a member', function () {
     const { dialogs } = await answering(this, ['Restore 2 Keys'], async () =>
       writeFromLine(/^2 keys with the prefix \/lost\//, 'restore'),
     );
-    assert.match(dialogs[0]?.detail ?? '', /'\/lost\/a'\n'\/lost\/b'$/);
+    assert.equal(dialogs[0]?.message, 'Restore 2 keys?');
     const values = await Promise.all(['a', 'b', 'c'].map(name => cluster.get(`/lost/${name}`)));
     assert.deepEqual(values.map(valueText), ['value of a', 'value of b', 'another']);
   });

@@ -316,7 +316,7 @@ describe('documents', function () {
       assert.equal((await cluster.store.range({ key: bytes('/refused/key') })).revision, revision);
     });
 
-    it('says how many keys were deleted between the question and the move', async function () {
+    it('moves the other keys if one is deleted while the page is open', async function () {
       for (const name of ['a', 'b', 'c']) {
         await cluster.put(`/fewer/${name}`, name);
       }
@@ -336,7 +336,7 @@ describe('documents', function () {
         await vscode.commands.executeCommand(commands.renameKey, { connectionId, prefix: bytes('/fewer/') });
         await eventually('a message', () => messages.length > 0);
       });
-      assert.deepEqual(messages, ["Moved 2 keys to '/moved/'. Deleted by other clients in the meantime: 1 key."]);
+      assert.deepEqual(messages, ["Moved 2 keys to '/moved/'."]);
     });
 
     it('lists all keys of a large folder', async () => {

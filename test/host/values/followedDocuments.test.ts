@@ -91,7 +91,7 @@ describe('documents whose keys other clients write', function () {
     await cluster.put('/follow/deleted', 'old');
     const document = await openEditor(uriOf('/follow/deleted'));
     await cluster.store.delete(Buffer.from('/follow/deleted'));
-    assert.equal((await untilLens(document.uri, /Deleted ·/)).command, commands.showHistory);
+    assert.equal((await untilLens(document.uri, /Deleted ·/)).command, commands.restoreFrom);
     assert.equal(document.getText(), 'old');
     await cluster.put('/follow/deleted', 'back');
     await eventually('the restored value', () => assert.equal(document.getText(), 'back'));

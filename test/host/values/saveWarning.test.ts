@@ -26,11 +26,12 @@ describe('the warning before the first save on a connection', function () {
   after(() => cluster?.stop());
   afterEach(closeEditors);
 
-  it('shows once for each connection, and nothing is written before', async function () {
+  it('shows once for each connection and each time in production, and nothing is written before', async function () {
     const metadata = { name: 'first', namespace: 'shop' };
     const widget = { kind: 'Widget', apiVersion: 'lab.example.com/v1', metadata, size: 4 };
     await cluster.put(key, JSON.stringify(widget));
     for (const connectionId of ['writable', 'production']) {
+      const isProduction = connectionId === 'production';
       const document = await openEditor(uriOf(key, connectionId));
       const setSize = async (size: number) => {
         assert.match(document.getText(), /^size: \d+$/m);
@@ -42,15 +43,13 @@ describe('the warning before the first save on a connection', function () {
       const refused = await answering(this, [undefined], async () => document.save());
       assert.equal(refused.result, false);
       assert.equal((await cluster.get(key))?.modRevision, before?.modRevision);
-      assert.match(refused.dialogs[0]?.detail ?? '', /Admission and validation are skipped/);
-      assert.match(refused.dialogs[0]?.detail ?? '', connectionId === 'production' ? /PRODUCTION/ : /Writable/);
-      assert.equal(
-        (await answering(this, ['Save and Allow in This Window'], async () => document.save())).result,
-        true,
-      );
+      assert.match(refused.dialogs[0]?.detail ?? '', /admission and validation/i);
+      assert.match(refused.dialogs[0]?.detail ?? '', isProduction ? /PRODUCTION/ : /Writable/);
+      const answer = isProduction ? 'Save' : 'Save and Allow in This Window';
+      assert.equal((await answering(this, [answer], async () => document.save())).result, true);
       await setSize(6);
-      const again = await answering(this, [], async () => document.save());
-      assert.deepEqual([again.result, again.dialogs], [true, []]);
+      const again = await answering(this, ['Save'], async () => document.save());
+      assert.deepEqual([again.result, again.dialogs.length], [true, Number(isProduction)]);
       assert.match(valueText(await cluster.get(key)) ?? '', /"size":6/);
       await closeEditors();
     }

@@ -57,9 +57,11 @@ async function readFiles(services: Services, settings: ConnectionSettings): Prom
   const roots = listWorkspacePaths();
   const files = roots.length > 0 ? await vscode.workspace.findFiles(ownFiles, '**/node_modules/**', maxFiles) : [];
   const markers = files.filter(({ path }) => path.endsWith(`/${markerName}`));
+  const keyFolders = markers.map(uri => vscode.Uri.joinPath(uri, '..'));
+  // On Windows, a local window has the first form, and a remote one the second.
   await setContext(
     contextKeys.keyFolders,
-    markers.map(uri => vscode.Uri.joinPath(uri, '..').toString()),
+    keyFolders.flatMap(({ fsPath, path }) => [fsPath, path]),
   );
   const folders = new Set([...roots, ...files.map(({ fsPath }) => dirname(fsPath))]);
   const results = await Promise.allSettled([...folders].map(findProject));

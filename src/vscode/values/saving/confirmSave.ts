@@ -99,9 +99,7 @@ async function askWithChanges(
     presentItems([
       connectionLine(configuration),
       ...[...problems.slice(0, maxProblems), ...andMore(problems.length - maxProblems)].map(problem => `⚠ ${problem}`),
-      ...(review.objection ? objectionLines(review) : remarkLines(review.remarks)).map(line =>
-        line.replace(/^• /, '⚠ '),
-      ),
+      ...(review.objection ? objectionLines(review) : remarkLines(review.remarks)).map(line => `⚠ ${line}`),
       review.isKubernetes && l10n.t('This bypasses the Kubernetes API server, with its admission and validation.'),
       ...changes.map(line => line.trim()),
     ]),

@@ -5,8 +5,9 @@ import * as vscode from 'vscode';
 import { type ChangeControl, type ClusterChange, noChange, refusedChange } from '#capabilities/clusterChange';
 import type { ChangedCluster } from '#capabilities/keys/shared/changedCluster';
 import { savedTogether } from '#capabilities/keys/shared/plans';
+import { invalidValueLines } from '#capabilities/keys/shared/putCapability';
 import { equalBytes, latin1FromBytes } from '#core/base/bytes';
-import { isRecord } from '#core/base/collections';
+import { isRecord, presentItems } from '#core/base/collections';
 import { hasCode, throwUnless } from '#core/base/errors';
 import { isEditError } from '#core/formats/editError';
 import { type PlannedChange, withCurrentStates } from '#core/writes/changePlan';
@@ -137,6 +138,7 @@ async function prepareDocuments(
       throwUnless(error, 'key.conflict', 'cancelled', 'edit.invalid');
       if (isEditError(error)) {
         problems.show(uri, editDiagnostics(error.problems));
+        return refuse(presentItems(invalidValueLines(error, undefined)).join(' '));
       }
       return refuse(
         hasCode(error, 'edit.invalid')
