@@ -16,7 +16,7 @@ import { type Capability, field, inputOf, jsonFormat, type RunContext } from '..
 import { keyWord } from '../commandText';
 import { atField, delimiterField, namedReader, walkKeysOfAnswer, zeroDelimitedText } from '../keyContent';
 import { createLeaseTest, leaseSelectionField, selectByLease } from '../leaseSelection';
-import { collectPage, defaultLimit, headlineWithPage, limitField } from '../listed';
+import { collectPage, defaultLimit, headlineWithPage, streamLimitField } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
 import { findOption, refuseOptions } from '../refuseOptions';
 import type { Source } from '../source';

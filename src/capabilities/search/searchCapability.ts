@@ -27,6 +27,7 @@ import {
   type Page,
   pageFields,
   pageText,
+  streamLimitField,
   streamPage,
 } from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';

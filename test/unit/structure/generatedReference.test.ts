@@ -9,6 +9,7 @@ import { createCausesPage } from '#test/support/reference/causesPage';
 import { createCommandsPage } from '#test/support/reference/commandsPage';
 import { createHealthChecksPage } from '#test/support/reference/healthChecksPage';
 import { createStoredDataPage } from '#test/support/reference/storedDataPage';
+import { createWindowCommandsPage } from '#test/support/reference/windowCommandsPage';
 import { undoAtEnd } from '#test/support/undoAtEnd';
 
 describe('the generated reference', function () {

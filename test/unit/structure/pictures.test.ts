@@ -85,9 +85,12 @@ describe('the documentation', () => {
   it('names only commands that exist', () => {
     const manifest = Object.values<string>(JSON.parse(read('package.nls.json')));
     const titles = new Set(manifest.map(title => title.replace(/ \(.*\)$/, '').replace(/…$/, '')));
-    const labels = readdirSync(join(repositoryRoot, 'src'), { recursive: true, encoding: 'utf8' })
+    const labels = ['src', 'media']
+      .flatMap(top =>
+        readdirSync(join(repositoryRoot, top), { recursive: true, encoding: 'utf8' }).map(name => join(top, name)),
+      )
       .filter(name => name.endsWith('.ts'))
-      .map(name => read(`src/${name}`))
+      .map(read)
       .join();
     const pages = ['README.md', 'package.nls.json', ...inDocs('.md').map(name => `docs/${name}`)];
     const unknown = pages.flatMap(page => {
@@ -95,8 +98,12 @@ describe('the documentation', () => {
       const commands = [...text.matchAll(/(?:\*\*|`)etcd: ([A-Z][^*`]*?)…?(?:\*\*|`)/g)];
       const tasks = [...text.matchAll(/All Tasks…(?:\*\*|`) › \*\*([^*]*?)…?\*\*/g)];
       // Any other name with an ellipsis can also be a button. One with a number is only an example.
-      const buttons = [...text.matchAll(/\*\*([A-Z][^*\d]*\w)…\*\*/g)].filter(([, name]) => !labels.includes(`${name}…`));
-      return [...commands, ...tasks, ...buttons].flatMap(([, name = '']) => (titles.has(name) ? [] : `${page}: ${name}`));
+      const buttons = [...text.matchAll(/\*\*([A-Z][^*\d]*\w)…\*\*/g)].filter(
+        ([, name]) => !labels.includes(`${name}…`),
+      );
+      return [...commands, ...tasks, ...buttons].flatMap(([, name = '']) =>
+        titles.has(name) ? [] : `${page}: ${name}`,
+      );
     });
     assert.deepEqual(unknown, []);
   });
