@@ -45,7 +45,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     replace: ['db.old db.new --prefix /app/ --dry-run', 'db.old db.new --prefix /app/ --atomic --yes'],
     delete: ['cm/app-config -n shop --yes', '/app/ --prefix --dry-run'],
     apply: ['plan.jsonl --dry-run', 'plan.jsonl --yes', 'config --prune --dry-run'],
-    revert: ['500-510,520 --dry-run', '500-510 --prefix /app/ --from backup.db --dry-run'],
+    revert: ['500-510,520 --prefix /app/ --dry-run', '500-510 --prefix /app/ --from backup.db --dry-run'],
   },
   'Back up': {
     'snapshot save': ['today.db', 'today.db --member member1 --overwrite'],
@@ -54,7 +54,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     'snapshot rebuild': ['new.db --from member.tgz', 'earlier.db --from member.tgz --at 500'],
     'snapshot restore-plan': ['backup.db --system kubeadm', 'backup.db --system k3s -o markdown'],
     'snapshot schedule': ['systemd', 'kubernetes --schedule every-6-hours'],
-    export: ['/app/ --out keys.jsonl', 'cm -n shop -o yaml', '/app/ --to-folder config'],
+    export: ['/app/ --out keys.jsonl', 'cm -n shop -o yaml', '/app/ --to-folder app'],
     manifests: ['-n shop --out shop.yaml', 'deploy/web -n shop --snapshot backup.db'],
     restore: ['cm/app-config -n shop --yes', 'ns/shop --from backup.db --dry-run'],
     import: ['keys.jsonl --dry-run', 'keys.jsonl --yes'],

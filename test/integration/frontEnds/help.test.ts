@@ -52,6 +52,7 @@ describe('the help of the command line', () => {
       await grantLease(etcd.endpoints, 0x694d77aa9e38260fn);
       await run('snapshot', 'save', 'backup.db');
       await run('export', '/app/', '--out', 'keys.jsonl');
+      await run('export', '/app/', '--to-folder', 'config');
       await run('get', 'deploy/web', '--out', 'web.yaml');
       await run('get', 'deploy/web', '-o', 'raw', '--out', 'value.bin');
       const failures: string[] = [];
