@@ -167,7 +167,10 @@ describe('a connection whose cluster cannot be identified', () => {
     await type(document, 'new');
     cluster.disturb(lateMembers);
     const answers = [undefined, 'Far'];
-    scriptDialogs({ input: async () => answers.shift() });
+    scriptDialogs({
+      warning: async (_: string, __: object, button: string) => button,
+      input: async () => answers.shift(),
+    });
     assert.equal(await document.save(), false);
     assert.equal(await stored('/c'), 'old');
     assert.equal(await document.save(), true);

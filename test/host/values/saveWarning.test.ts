@@ -48,7 +48,7 @@ describe('the warning before the first save on a connection', function () {
       const answer = isProduction ? 'Save' : 'Save and Allow in This Window';
       assert.equal((await answering(this, [answer], async () => document.save())).result, true);
       await setSize(6);
-      const again = await answering(this, ['Save'], async () => document.save());
+      const again = await answering(this, isProduction ? ['Save'] : [], async () => document.save());
       assert.deepEqual([again.result, again.dialogs.length], [true, Number(isProduction)]);
       assert.match(valueText(await cluster.get(key)) ?? '', /"size":6/);
       await closeEditors();
