@@ -91,7 +91,9 @@ export const hostCauseTexts = {
   }),
   'env-shadows-flag': ({ names, subject, each }) => ({
     title: l10n.t('{0} cannot start: a setting is given both as a flag and as a variable', names),
-    remedy: l10n.t('Set it in one place only, even if both values are the same. The printed commands keep the variable.'),
+    remedy: l10n.t(
+      'Set it in one place only, even if both values are the same. The printed commands keep the variable.',
+    ),
     steps: each((node, { files }) => {
       const all = files.flatMap(({ settings }) => settings?.settings ?? []);
       const both = all

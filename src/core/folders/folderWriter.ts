@@ -8,8 +8,8 @@ import { partialPath, removePartialFilesAtExit } from '../base/partialFiles';
 import { canAccess, createPrivateFile } from '../base/regularFile';
 import { storedFormats } from '../base/storedFormats';
 import { keyText } from '../keyspace/keyText';
-import { FreePaths, nameOfPath, pathOfName } from './fileNames';
 import { isCommitted, listCommitted } from './gitFiles';
+import { FreePaths, nameOfPath, pathOfName } from './internal/fileNames';
 import {
   isKeyFolder,
   type KeyFile,

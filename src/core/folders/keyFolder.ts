@@ -11,7 +11,7 @@ import { isLaterVersion } from '../base/storedFormats';
 import { readTextFile } from '../base/textFile';
 import { tryParseJson } from '../formats/json';
 import { bytesFromKeyText } from '../keyspace/keyText';
-import { isOtherFile, nameOfPath } from './fileNames';
+import { isOtherFile, nameOfPath } from './internal/fileNames';
 import { markerName } from './ownFiles';
 
 /** The maximum size of one file, of the marker, and of all files that are compared with a cluster. */

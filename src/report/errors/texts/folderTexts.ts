@@ -9,7 +9,7 @@ export function folderTexts(): ErrorTexts<'folder' | 'project'> {
       summary: l10n.t('wrong folder'),
       sentence: ({ fact }) =>
         describeFolder(fact('reason'), {
-          path: fact('path') ?? '?',
+          path: fact('path') ?? l10n.t('The folder'),
           prefix: fact('prefix') ?? '',
           found: fact('found') ?? '',
         }),
@@ -33,7 +33,7 @@ export function folderTexts(): ErrorTexts<'folder' | 'project'> {
       summary: l10n.t('invalid rules'),
       sentence: ({ fact }) =>
         describeProject(fact('reason'), {
-          path: fact('path') ?? '?',
+          path: fact('path') ?? l10n.t('The file'),
           place: fact('field', 'line') ?? '',
           names: fact('names') ?? '',
         }),

@@ -4,8 +4,8 @@
  */
 
 import { createHash } from 'node:crypto';
-import { bytesFromText, concatBytes } from '../base/bytes';
-import { bytesOfEscapedText, pathFromKey, relativeFolder } from '../keyspace/keyPath';
+import { bytesFromText, concatBytes } from '../../base/bytes';
+import { bytesOfEscapedText, pathFromKey, relativeFolder } from '../../keyspace/keyPath';
 
 /** In bytes. By default, git for Windows refuses a path of more than 260, and the folder has a path itself. */
 const maxPath = 180;
