@@ -102,7 +102,10 @@ describe('exporting keys to a file', function () {
   it('says why nothing was written', async () => {
     const file = join(folder, 'file');
     await writeFile(file, '');
-    assert.match(await exportTo(folder, 'Folder'), /has files that are not from an export\. Choose a new or an empty folder\.$/);
+    assert.match(
+      await exportTo(folder, 'Folder'),
+      /has files that are not from an export\. Choose a new or an empty folder\.$/,
+    );
     for (const format of ['Folder', 'YAML']) {
       assert.match(await exportTo(join(file, 'keys'), format), /cannot be written \(ENOTDIR\)\.$/);
     }

@@ -304,10 +304,12 @@ describe('the capabilities that change keys, without VS Code', () => {
       file,
       records.map(([key, value]) => keyRecord({ key: bytes(key), value: bytes(value), lease: 0n })).join('\n'),
     );
-    assert.match(
-      said(await plan('import', { file })),
-      /New: '\/in\/[a-z]'.*Overwritten: '\/in\/b'.*Already the same: 1 key/s,
-    );
+    const planned = await plan('import', { file });
+    assert.match(said(planned), /Already the same: 1 key/);
+    assert.deepEqual(planned.effects, [
+      { action: 'overwrite', key: bytes('/in/b') },
+      { action: 'create', key: bytes('/in/c') },
+    ]);
     assert.equal(await change('import', { file }), 'Imported 2 of 2 keys.');
     assert.deepEqual([await text('/in/b'), await text('/in/c')], ['new', 'new']);
   });

@@ -1,4 +1,5 @@
 /** Generates docs/reference/window-commands.md from the list of commands. */
+import { presentItems } from '#core/base/collections';
 import { commandList } from '#manifest/commandList';
 import { type CommandEntry, type MenuPlace, submenus } from '#manifest/menuPlaces';
 import { inPalette, userWords } from '#manifest/paletteList';
@@ -23,7 +24,7 @@ function nameMenu({ menu, conditions }: MenuPlace): string {
 
 function describeCommand(name: string, { title, menus = [] }: CommandEntry): string {
   const isInPalette = inPalette.some(each => each === name) || name in userWords;
-  const places = new Set([...(isInPalette ? ['Command Palette'] : []), ...menus.map(nameMenu)]);
+  const places = new Set(presentItems([isInPalette && 'Command Palette', ...menus.map(nameMenu)]));
   return `| ${title} | ${[...places].join(', ')} | \`${name}\` |`;
 }
 
@@ -34,7 +35,9 @@ function describeKey(key: string): string {
 export function createWindowCommandsPage(): string {
   const head = '| Command | Also in | ID |\n|---|---|---|';
   const groups = listGroups().map(([label, words]) => {
-    const tasks = Object.keys(words).flatMap(own => entries.filter(([name, { palette }]) => name === own && palette !== false));
+    const tasks = Object.keys(words).flatMap(own =>
+      entries.filter(([name, { palette }]) => name === own && palette !== false),
+    );
     return [`## ${label}\n`, head, ...tasks.map(each => describeCommand(...each))];
   });
   const inMenus = entries.filter(([, { palette, menus }]) => palette === false && menus !== undefined);

@@ -43,6 +43,7 @@ const required = [
   'media/languages/secretJson.json',
   'media/languages/secretJson.tmLanguage.json',
   'media/languages/binary.tmLanguage.json',
+  'media/schemas/project.schema.json',
 ];
 
 /** What it may hold besides. */

@@ -70,6 +70,9 @@ const factsByCode: Partial<Record<ErrorCode, ErrorFacts>> = {
   'file.unreadable': { path: '/pki/ca.crt', reason: 'ENOENT' },
   'file.unwritable': { path: '/keys.json', reason: 'ENOSPC' },
   'plan.invalid': { path: '/plan.jsonl', reason: 'damaged', line: 7 },
+  'folder.invalid': { path: '/config', reason: 'sameKey', found: 'a.json' },
+  'folder.uncommitted': { path: '/config', count: 2, names: 'a.json, b.json' },
+  'project.invalid': { path: '/.etcdscope.json', reason: 'syntax', line: 7 },
   'dump.partial': { path: '/keys.json', count: 62, needed: 600 },
   'dump.invalid': { path: '/keys.json', line: 7 },
   'input.badLease': { name: '10' },
@@ -101,7 +104,7 @@ const withoutCluster: readonly ErrorCode[] = [
   ...codes.filter(code => code.startsWith('input.')),
   ...codes.filter(code => code.startsWith('plan.')),
   'cancelled',
-  ...codes.filter(code => /^(snapshot|log|dump|encryption|search)\./.test(code)),
+  ...codes.filter(code => /^(snapshot|log|dump|encryption|search|folder|project)\./.test(code)),
 ];
 
 describe('error sentences', () => {
