@@ -21,6 +21,27 @@ const maxName = 200;
 
 /** Returns true if the value of a field, a variable or an option with this name is secret. */
 export function isSecretName(name: string): boolean {
+  if (name.length > maxRememberedName) {
+    return judgeName(name);
+  }
+  let isSecret = judgedNames.get(name);
+  if (isSecret === undefined) {
+    if (judgedNames.size === maxRememberedNames) {
+      judgedNames.clear();
+    }
+    isSecret = judgeName(name);
+    // Without a copy, a name would keep the whole text from which it was cut in memory.
+    judgedNames.set(structuredClone(name), isSecret);
+  }
+  return isSecret;
+}
+
+/** The values of a prefix have the same few names again and again. */
+const judgedNames = new Map<string, boolean>();
+const maxRememberedNames = 2000;
+const maxRememberedName = 64;
+
+function judgeName(name: string): boolean {
   if (matchesAny(name, patterns.nameWords)) {
     return true;
   }

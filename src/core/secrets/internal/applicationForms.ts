@@ -2,10 +2,15 @@
 
 import type { JsonObject, JsonValue } from '../../formats/json';
 import { isSecretName } from '../secretNames';
-import { findMatches, matchesAny, patterns } from './secretRules';
+import { findMatches, joinPatterns, matchesAny, patterns } from './secretRules';
+
+const beginnings = joinPatterns([...patterns.formsOfApplications, ...patterns.namesOfApplications]);
 
 /** Returns true if a string of an application contains a secret. */
 export function hasApplicationSecret(text: string): boolean {
+  if (!matchesAny(text, beginnings)) {
+    return false;
+  }
   return (
     matchesAny(text, patterns.formsOfApplications) ||
     [...findMatches(text, patterns.namesOfApplications)].some(([, name = '']) => isSecretName(name))

@@ -2,7 +2,7 @@
 
 import { textFromBytes } from '../../base/bytes';
 import { isSecretName, refersToSecret } from '../secretNames';
-import { findMatches, matchesAny, patterns } from './secretRules';
+import { findMatches, joinPatterns, matchesAny, patterns } from './secretRules';
 import { isVendorToken } from './vendorTokens';
 
 /** The maximum number of credentials that are returned for a text. One is enough to hide it. */
@@ -16,7 +16,7 @@ const noValue = /^(?:true|false|null|none|yes|no|on|off|\$[({]\w+[)}])$/i;
  */
 export function credentialsIn(text: string): readonly string[] {
   const found: string[] = [];
-  for (const credential of eachCredential(text)) {
+  for (const credential of mayHaveCredential(text) ? eachCredential(text) : []) {
     if (found.push(credential) === maxFound) {
       break;
     }
@@ -25,7 +25,28 @@ export function credentialsIn(text: string): readonly string[] {
 }
 
 export function hasCredential(text: string): boolean {
-  return eachCredential(text).next().done !== true;
+  return mayHaveCredential(text) && eachCredential(text).next().done !== true;
+}
+
+/** A word that can be the token of a vendor. */
+const longWord = /[A-Za-z\d]{16}/;
+const percentEscape = /%[2-7][\dA-F]/i;
+
+/** Everything with which a search of `eachCredential` begins. A test checks that it has the example of each rule. */
+const beginnings = joinPatterns([
+  ...patterns.privateKeys,
+  ...patterns.assignments,
+  ...patterns.separatedValues,
+  ...patterns.tokens,
+  ...patterns.commandPasswords,
+  ...patterns.leadingWords,
+  longWord,
+  percentEscape,
+  /@|\\\n/,
+]);
+
+function mayHaveCredential(text: string): boolean {
+  return matchesAny(text, beginnings);
 }
 
 /** Returns true for base64 of a credential, also if it is too short to be recognized as base64 otherwise. */
@@ -37,7 +58,7 @@ function* eachCredential(text: string): Generator<string, void, undefined> {
   for (const { value } of findCredentials(text)) {
     yield value;
   }
-  if (/%[2-7][\dA-F]/i.test(text)) {
+  if (percentEscape.test(text)) {
     // Ignition and OpenTelemetry store whole files and headers in this encoding.
     const decoded = text.replace(/%([0-7][\dA-F])/gi, (_, hex: string) =>
       String.fromCharCode(Number.parseInt(hex, 16)),
@@ -72,7 +93,7 @@ export function* findCredentials(given: string): Generator<FoundCredential, void
   yield* findAddressPasswords(text);
   let tokenChecks = 0;
   for (const { 0: word, index } of text.matchAll(/[^\s"'<>]{8,}/g)) {
-    if (/[A-Za-z\d]{16}/.test(word) && (++tokenChecks > maxTokenChecks || isVendorToken(word))) {
+    if (longWord.test(word) && (++tokenChecks > maxTokenChecks || isVendorToken(word))) {
       yield { value: word, start: index, end: index + word.length };
     }
   }

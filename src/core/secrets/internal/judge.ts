@@ -8,7 +8,7 @@ import {
   readConfigurationFile,
 } from '../../formats/configurationFile';
 import { isIdentifier } from '../../formats/isIdentifier';
-import { isJsonObject, type JsonObject, type JsonValue, writeCompactJson } from '../../formats/json';
+import { isJsonObject, type JsonObject, type JsonValue, setProperty, writeCompactJson } from '../../formats/json';
 import { writeJson } from '../../formats/writeJson';
 import { mentionsSecret } from '../secretNames';
 import { hiddenMark } from '../secretText';
@@ -86,7 +86,7 @@ interface Place {
   /** The name of the field. The elements of a list have that of the list. */
   readonly name: string;
   /** For the arguments of a command, the program. */
-  readonly program?: readonly JsonValue[];
+  readonly program?: readonly JsonValue[] | undefined;
 }
 
 const outside: Place = { isKubernetes: false, depth: 0, name: '' };
@@ -159,10 +159,12 @@ export class Judge {
   }
 
   private value(value: JsonValue, outer: Place, given: Secrecy): JsonValue {
-    const place = { ...outer, depth: outer.depth + 1 };
     if (value === null || value === '' || typeof value === 'boolean') {
       return value;
     }
+    // Spreading a place for each field would take a sixth of the time.
+    const { isKubernetes, program } = outer;
+    const place: Place = { isKubernetes, depth: outer.depth + 1, name: outer.name, program };
     if (typeof value !== 'object') {
       const text = String(value);
       if (given !== 'none') {
@@ -175,25 +177,29 @@ export class Judge {
       return this.hide(emptyBytes);
     }
     if (isJsonObject(value)) {
-      const secrecy = given === 'none' && hasSecretContent(value) ? 'object' : given;
-      const secrecyIn = (name: string) =>
-        secrecy === 'none' && secretFields.has(name) && !this.options.judgesCopies
-          ? 'all'
-          : secrecyOf(value, name, secrecy, place);
-      const fields = Object.entries(value).map(([name, field]) => [
-        this.name(name, secrecy, place),
-        this.value(field, { ...place, name, program: wordsBefore(value, name) }, secrecyIn(name)),
-      ]);
-      return Object.fromEntries(fields);
+      return this.object(value, place, given === 'none' && hasSecretContent(value) ? 'object' : given);
     }
     if (given !== 'none' && value.length > maxListed) {
       return this.hide(bytesFromText(writeJson(value)));
     }
-    const isSecret = given === 'none' ? secretElements(value, outer.program) : () => true;
-    const secretIndex = !place.isKubernetes && endsWithSecret(value) ? value.length - 1 : undefined;
+    const isSecret = given === 'none' ? secretElements(value, program) : () => true;
+    const secretIndex = !isKubernetes && endsWithSecret(value) ? value.length - 1 : undefined;
     return value.map((item, index) =>
       this.value(item, place, isSecret(index) || index === secretIndex ? 'all' : 'none'),
     );
+  }
+
+  private object(object: JsonObject, place: Place, secrecy: Secrecy): JsonObject {
+    const { isKubernetes, depth } = place;
+    const concealed: Record<string, JsonValue> = {};
+    for (const name of Object.keys(object)) {
+      const isCopy = secrecy === 'none' && secretFields.has(name) && !this.options.judgesCopies;
+      const inner = isCopy ? 'all' : secrecyOf(object, name, secrecy, place);
+      const shownName = this.name(name, secrecy, place);
+      const field: Place = { isKubernetes, depth, name, program: wordsBefore(object, name) };
+      setProperty(concealed, shownName, this.value(object[name] as JsonValue, field, inner));
+    }
+    return concealed;
   }
 
   /**
@@ -297,7 +303,7 @@ export class Judge {
 
   /** Returns true if a part of a text is a secret in base64, such as `client-key-data` under any name in a file. */
   private hasPackedSecret(text: string, place: Place): boolean {
-    for (const [part] of text.matchAll(/(?<![\w+/-])[\w+/-]{24,}={0,2}/g)) {
+    for (const part of text.match(/(?<![\w+/-])[\w+/-]{24,}={0,2}/g) ?? []) {
       const content = part === text && place.depth > 0 ? undefined : this.unpack(part);
       if (content !== undefined && (content === 'unreadable' || !this.isClean(content, place))) {
         return true;

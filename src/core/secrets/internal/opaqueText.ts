@@ -3,7 +3,8 @@
 /** Public, although their content looks random. */
 const publicParts =
   /-----BEGIN (?:CERTIFICATE|CERTIFICATE REQUEST|(?:RSA )?PUBLIC KEY)-----[\w+/=\s]*|\b(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-\w{1,10}) [\w+/=]+/;
-const runs = new RegExp(`${publicParts.source}|(?<![\\w+/=-])([\\w+/=-]{20,})`, 'g');
+const minRun = 20;
+const runs = new RegExp(`${publicParts.source}|(?<![\\w+/=-])([\\w+/=-]{${minRun},})`, 'g');
 
 /** Names of fields that identify something by a digest or a generated id. */
 const identifying =
@@ -15,7 +16,7 @@ const maxBefore = 80;
 
 /** Returns true if a short text has random letters of both cases. No digest, id or name of Kubernetes does. */
 export function looksRandom(text: string): boolean {
-  return (text.match(/[\w+/=-]{20,}/g) ?? []).some(isMixed);
+  return text.length >= minRun && (text.match(/[\w+/=-]{20,}/g) ?? []).some(isMixed);
 }
 
 /** Returns true if {@link replaceOpaque} would hide a part of a text. */
@@ -28,6 +29,9 @@ export function hasOpaque(text: string, name: string): boolean {
  * @param name The name of its field. In a field such as `containerID`, letters of one case with digits are expected.
  */
 export function replaceOpaque(text: string, name: string, replacement: (opaque: string) => string): string {
+  if (text.length < minRun) {
+    return text;
+  }
   return text.replace(runs, (all: string, run: string | undefined, at: number) => {
     const isDigest = () =>
       identifying.test(name.slice(-maxBefore)) || digestStart.test(text.slice(Math.max(0, at - maxBefore), at));

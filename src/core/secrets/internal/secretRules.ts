@@ -4,6 +4,8 @@
  * Each pattern must take time in proportion to the text.
  */
 
+import { groupBy } from '../../base/collections';
+
 /** A test checks that the example is secret, and that the counterexample is not. */
 type SecretRule = readonly [pattern: RegExp, example: string, counterexample: string];
 
@@ -377,6 +379,15 @@ export function matchesAny(text: string, group: readonly RegExp[]): boolean {
 
 export function namesSecretKind(text: string): boolean {
   return text.includes('kind') && matchesAny(text, patterns.secretKinds);
+}
+
+/**
+ * Returns few patterns that together match wherever one of the given ones does. Most texts have no match, and one
+ * search finds that out much faster than many.
+ */
+export function joinPatterns(group: readonly RegExp[]): readonly RegExp[] {
+  const byFlags = groupBy(group, ({ flags }) => flags.replace(/[dg]/g, ''));
+  return Array.from(byFlags, ([flags, same]) => new RegExp(same.map(({ source }) => source).join('|'), flags));
 }
 
 /** Yields the matches of one pattern after the other. The patterns must have the flag `g`. */
