@@ -16,11 +16,23 @@ interface Resource {
   readonly namespace: string | undefined;
 }
 
-const nameFor = (kind: string) => (kind === 'APIService' ? 'v1.probe.example.com' : 'probe');
+const specialNames: Readonly<Record<string, string>> = {
+  APIService: 'v1.probe.example.com',
+  CustomResourceDefinition: 'probes.example.com',
+};
+const nameFor = (kind: string) => specialNames[kind] ?? 'probe';
 
 /** The API server itself acts on these kinds, so they must be valid. */
 const requiredFields: Readonly<Record<string, object>> = {
   APIService: { spec: { group: 'probe.example.com', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1 } },
+  CustomResourceDefinition: {
+    spec: {
+      group: 'example.com',
+      scope: 'Cluster',
+      names: { plural: 'probes', kind: 'Probe' },
+      versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }],
+    },
+  },
   PriorityLevelConfiguration: { spec: { type: 'Limited', limited: { limitResponse: { type: 'Reject' } } } },
   FlowSchema: { spec: { priorityLevelConfiguration: { name: 'catch-all' } } },
 };
@@ -80,12 +92,30 @@ describe('the gate, with a real API server', function () {
     ];
   }
 
-  async function isRefused(key: Uint8Array, value: Uint8Array): Promise<boolean> {
+  async function review(key: Uint8Array, value: Uint8Array) {
     const atRest = { open: async (_: unknown, plaintext: Uint8Array) => ({ plaintext }) };
     const target = { reader: store, atRest, connectionId: '', etcdPrefixes: store.etcdPrefixes };
-    const { remarks } = await reviewWrites(target, [{ key, value }], { origin: 'copied' });
+    return reviewWrites(target, [{ key, value }], { origin: 'copied' });
+  }
+
+  /** Ignores the fields that an object lacks, so that its type alone decides. */
+  async function isRefused(key: Uint8Array, value: Uint8Array): Promise<boolean> {
+    const { remarks } = await review(key, value);
     return remarks.some(({ isHazard, level }) => isHazard && level !== 'warning');
   }
+
+  it('refuses a definition whose name has no dot, on whose deletion the API server crashes', async () => {
+    const key = bytesFromText('/registry/apiextensions.k8s.io/customresourcedefinitions/probe');
+    for (const version of ['v1', 'v1beta1']) {
+      for (const fields of [{}, requiredFields.CustomResourceDefinition]) {
+        const type = { apiVersion: `apiextensions.k8s.io/${version}`, kind: 'CustomResourceDefinition' };
+        const value = bytesFromText(JSON.stringify({ ...type, metadata: { name: 'probe' }, ...fields }));
+        const { objection, remarks } = await review(key, value);
+        assert.equal(objection, 'refused');
+        assert.match(remarks.map(({ sentence }) => sentence).join(), /can crash/);
+      }
+    }
+  });
 
   it('lets through only what it can list, for each built-in kind with a wrong group, version and kind', async () => {
     const resources = await listResources();

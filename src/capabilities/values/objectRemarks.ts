@@ -20,9 +20,15 @@ import { breaksList } from './shared/documentFormat';
 import type { ValueRemark } from './shared/remark';
 
 /**
- * The API server itself acts on these, and relies on their being valid: that of Kubernetes 1.34.3 crashed otherwise.
+ * The API server itself acts on these, and relies on their being valid: those of Kubernetes 1.34.3 and 1.38.0 crashed
+ * otherwise, for example after the deletion of a definition whose name has no dot.
  */
-const kindsOfApiServer: ReadonlySet<unknown> = new Set(['APIService', 'FlowSchema', 'PriorityLevelConfiguration']);
+const kindsOfApiServer: ReadonlySet<unknown> = new Set([
+  'APIService',
+  'CustomResourceDefinition',
+  'FlowSchema',
+  'PriorityLevelConfiguration',
+]);
 
 export class ObjectRemarks {
   /** By the prefix of the API server and their name. A definition that is written replaces the stored one. */
