@@ -40,7 +40,7 @@ describe('more keys than a list shows', function () {
     await cluster.store.deletePrefix(target.prefix);
     await showDeleted({ connectionId: 'writable' }, /Only 50,000 deleted keys are listed\./);
     const { dialogs } = await answering(this, [undefined], () => writeFromLine(/^50,000 keys with/, 'restore'));
-    assert.match(dialogs[0]?.detail ?? '', /and 49,990 more/);
+    assert.match(dialogs[0]?.detail ?? '', /Created again: 50,000 keys/);
     assert.equal(dialogs[0]?.choices[0], 'Restore 50,000 Keys');
   });
 });

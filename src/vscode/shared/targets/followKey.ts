@@ -14,7 +14,8 @@ const pace = { minPause: 2000, factor: 5, maxRetryPause: 5000 };
 
 /** Watches the key that a view shows, because other clients write it too. */
 export class KeyFollower {
-  private watched: { readonly store: EtcdReader; readonly key: Uint8Array } | undefined;
+  private watched: (KeyTarget & { readonly store: EtcdReader }) | undefined;
+  private isStale = false;
   private readonly follower = new LiveFollower(freshness => this.noteFreshness(freshness));
   private timer: NodeJS.Timeout | undefined;
   private staleTimer: NodeJS.Timeout | undefined;
@@ -39,7 +40,8 @@ export class KeyFollower {
     clearTimeout(this.timer);
     clearTimeout(this.staleTimer);
     this.timer = this.staleTimer = undefined;
-    this.watched = target && store && { key: target.key, store };
+    this.isStale = false;
+    this.watched = target && store && { ...target, store };
     if (target && store) {
       const { key } = target;
       void this.follower.follow({
@@ -63,17 +65,28 @@ export class KeyFollower {
     if (freshness.kind !== 'stale') {
       clearTimeout(this.staleTimer);
       this.staleTimer = undefined;
+      this.isStale = false;
       this.reportSoon();
     } else if (!isFatalToConnection(freshness.error)) {
       // After a fatal error, a read of the view would connect again.
-      this.staleTimer ??= setTimeout(() => this.didChange(true), graceTime);
+      this.reportStale();
     }
+  }
+
+  private reportStale(): void {
+    const connection = this.watched && this.services.connections.find(this.watched.connectionId);
+    // The warning about an outage is already shown, and this one must take over if the outage ends first.
+    const delay = connection?.condition?.outage ? 0 : graceTime;
+    this.staleTimer ??= setTimeout(() => {
+      this.isStale = true;
+      this.didChange(true);
+    }, delay);
   }
 
   private reportSoon(): void {
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
-      this.didChange(false);
+      this.didChange(this.isStale);
     }, restTime);
   }
 }
