@@ -42,9 +42,8 @@ export async function describeWrite(
   options: DescribeOptions = {},
 ): Promise<DescribedChange> {
   const stored = describing(context)({ key, before, after }, etcdPrefixes, { max: maxFields, ...options });
-  const [old, current] = await Promise.all(
-    [before, after].map(value => (value && isEncryptedAtRest(value) ? context.decrypt?.({ key, value }) : undefined)),
-  );
+  const old = before && isEncryptedAtRest(before) ? await context.decrypt?.({ key, value: before }) : undefined;
+  const current = after && isEncryptedAtRest(after) ? await context.decrypt?.({ key, value: after }) : undefined;
   for (const value of presentItems([old ?? before, current ?? after])) {
     context.unnamedFields?.add(key, findUnnamedFields(value));
   }

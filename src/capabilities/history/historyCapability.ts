@@ -145,7 +145,7 @@ export async function readHistory(
   const { from, all, limit = defaultLimit, skip = 0 } = given;
   const scope = chooseScope(given, context);
   const file = from === undefined ? undefined : await context.openSource?.(from);
-  const options = { files: file && 'key' in scope ? [file] : [], describe: describing(context) };
+  const options = { files: file && 'key' in scope ? [file] : [], describe: describing(context), showsOnlyLines: !all };
   const timeline = await WriteTimeline.open(source, scope, options, context);
   const listLines = () => (all ? timeline.rows.map(row => ({ row, folded: [] })) : timeline.lines.filter(isListed));
   // The last line can still turn out to be the result of an older write.

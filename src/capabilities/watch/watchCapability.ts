@@ -126,28 +126,48 @@ function streamOf(
     const { warn, unnamedFields } = context;
     let written = 0;
     let isInterrupted = false;
-    for await (const item of watch(source, input, context, hasWholeValues)) {
-      if (item.type === 'gap') {
-        // The end of a watch can be hours away.
-        warn?.(item.incomplete[0]);
-        if (lineOfGap) {
-          yield lineOfGap(item);
+    let lines = '';
+    const takeLines = () => {
+      const taken = lines === '' ? [] : [lines];
+      lines = '';
+      return taken;
+    };
+    try {
+      for await (const item of watch(source, input, context, hasWholeValues)) {
+        const unnamed = isWrite(item) ? unnamedFields?.takeSentence() : undefined;
+        if (!isWrite(item) || unnamed || lines.length > maxHeldCharacters) {
+          yield* takeLines();
         }
-      } else if (item.type !== 'connection') {
-        const unnamed = unnamedFields?.takeSentence();
-        if (unnamed) {
-          warn?.(unnamed);
+        if (isWrite(item)) {
+          if (unnamed) {
+            warn?.(unnamed);
+          }
+          lines += lineOf(item);
+          if (++written === input.limit) {
+            return;
+          }
+        } else if (item.type === 'gap') {
+          // The end of a watch can be hours away.
+          warn?.(item.incomplete[0]);
+          if (lineOfGap) {
+            yield lineOfGap(item);
+          }
+        } else if (item.type === 'connection' && isInterrupted !== (item.problem !== undefined)) {
+          isInterrupted = !isInterrupted;
+          warn?.(item.problem ? l10n.t('Reconnecting. {0}', item.problem) : l10n.t('The watch has reconnected.'));
         }
-        yield lineOf(item);
-        if (++written === input.limit) {
-          return;
-        }
-      } else if (isInterrupted !== (item.problem !== undefined)) {
-        isInterrupted = !isInterrupted;
-        warn?.(item.problem ? l10n.t('Reconnecting. {0}', item.problem) : l10n.t('The watch has reconnected.'));
       }
+    } finally {
+      yield* takeLines();
     }
   };
+}
+
+/** A write to the output for each line would take longer than the line itself. */
+const maxHeldCharacters = 32 * 1024;
+
+function isWrite(item: WatchItem): item is Write {
+  return item.type === 'put' || item.type === 'delete';
 }
 
 export const watchCapability: Capability<'cluster', Input, Watched> = {
@@ -165,7 +185,7 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
       for await (const item of watch(source, { ...input, seconds }, noting)) {
         if (item.type === 'connection') {
           isInterrupted = item.problem !== undefined;
-        } else if (item.type !== 'gap') {
+        } else if (isWrite(item)) {
           yield item;
         }
       }

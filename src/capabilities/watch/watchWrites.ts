@@ -41,7 +41,12 @@ export interface ConnectionState {
   readonly problem: string | undefined;
 }
 
-export type WatchItem = Write | MissedWrites | ConnectionState;
+/** Follows the items that have arrived together, so that they can be printed together. */
+export interface BatchEnd {
+  readonly type: 'batchEnd';
+}
+
+export type WatchItem = Write | MissedWrites | ConnectionState | BatchEnd;
 
 /** Milliseconds of silence after which a watch with an end asks whether its replay is complete. */
 const replaySilence = 400;
@@ -100,6 +105,7 @@ export async function* watchWrites(
           yield { type: 'connection', problem: undefined };
         }
       }
+      yield { type: 'batchEnd' };
     }
     // Whoever stops a watch does not wait for its start or its replay. A watch that has run out of time was meant to.
     const isTimeUp = ended.signal.aborted;

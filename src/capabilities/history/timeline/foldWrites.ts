@@ -7,7 +7,7 @@
 import { latin1FromBytes } from '#core/base/bytes';
 import { getOrCreate, runsOf } from '#core/base/collections';
 import { internalRecords } from '#core/kubernetes/registryObjects';
-import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '#core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey, registryOfKey } from '#core/kubernetes/registryPath';
 import { systemWriter } from '#core/why/alarmingChanges';
 import type { HistoryScope } from '../shared/historyScope';
 import { foldSeries } from './foldSeries';
@@ -64,6 +64,18 @@ export function foldWrites(
   const lines = [...folder.listLines(), ...transactions].sort((a, b) => findIndex(a) - findIndex(b));
   // Whoever asks for the history of one key wants to see each of its values.
   return 'key' in scope ? lines : foldSeries(lines);
+}
+
+/**
+ * Omits the rows of applications whose details no line uses: a large transaction is shown by its oldest row.
+ * @param rows Newest first.
+ */
+export function withoutFoldedKeys(rows: readonly RevisionRow[], etcdPrefixes: EtcdPrefixes): readonly RevisionRow[] {
+  return runsOf(rows, ({ written }) => written.modRevision).flatMap(run =>
+    run.length < minTransactionKeys
+      ? run
+      : run.filter(row => row === run.at(-1) || registryOfKey(row.key, etcdPrefixes) !== undefined),
+  );
 }
 
 /** The rows are folded again after each new write, and parsing their keys would take most of that time. */

@@ -24,6 +24,8 @@ const maxWrites = 20_000;
 const maxBytes = 64 * 1024 * 1024;
 /** Describing a write takes up to a millisecond, and nothing is shown until its page is described. */
 const writesOfPage = 250;
+/** All rows are folded again after each page. If the pages grow with them, that takes linear time. */
+const pageGrowth = 1.25;
 const maxCompactions = 3;
 
 export class PrefixPages implements WritePages {
@@ -34,13 +36,14 @@ export class PrefixPages implements WritePages {
   /** The newest revision that was not read yet. */
   private until: bigint;
   private window = firstWindow;
+  private pageSize = writesOfPage;
   private reached: HistoryBeginning | undefined;
 
   /** @param options.revision The newest revision to read. */
   constructor(
     private readonly source: Source,
     private readonly prefix: Uint8Array,
-    private readonly options: CallOptions & { readonly revision: bigint },
+    private readonly options: CallOptions & { readonly revision: bigint; readonly growsPages?: boolean | undefined },
   ) {
     this.until = options.revision;
   }
@@ -55,8 +58,13 @@ export class PrefixPages implements WritePages {
       await this.readWindow();
     }
     const isEstimate = ({ revision }: HistoryWrite) => this.source.kind === 'wal' && file?.hasEstimates(revision);
-    const rows = this.waiting.slice(-writesOfPage).map(write => rowOfWrite(configuration.id, write, isEstimate(write)));
+    const rows = this.waiting
+      .slice(-this.pageSize)
+      .map(write => rowOfWrite(configuration.id, write, isEstimate(write)));
     this.waiting.length -= rows.length;
+    if (this.options.growsPages && rows.length === this.pageSize) {
+      this.pageSize = Math.round(this.pageSize * pageGrowth);
+    }
     return rows.reverse();
   }
 

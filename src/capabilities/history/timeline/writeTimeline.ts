@@ -18,7 +18,7 @@ import { timeOfRevision } from '../../revisionTimes';
 import type { Source } from '../../source';
 import { type UnusedFiles, unusedFileNotes } from '../joinFiles';
 import { type HistoryScope, isAllKeys, rangeOfScope } from '../shared/historyScope';
-import { foldWrites } from './foldWrites';
+import { foldWrites, withoutFoldedKeys } from './foldWrites';
 import type { HistoryLine } from './historyLine';
 import { KeyPages } from './keyHistory';
 import { PrefixPages } from './prefixHistory';
@@ -37,6 +37,8 @@ export interface WriteTimelineOptions {
   /** Files that can have older revisions of a key. */
   readonly files: readonly Source[];
   readonly describe: typeof describeChange;
+  /** True if the writes that are folded into a line are never shown, and nobody waits for a single page. */
+  readonly showsOnlyLines?: boolean;
 }
 
 /** Where a history begins, with the time of that revision if it is known. */
@@ -64,7 +66,7 @@ export class WriteTimeline {
     private readonly options: WriteTimelineOptions,
     private readonly context: RunContext,
   ) {
-    const reading = { revision, files: options.files, signal: context.signal };
+    const reading = { revision, files: options.files, signal: context.signal, growsPages: options.showsOnlyLines };
     this.pages =
       'key' in scope ? new KeyPages(source, scope.key, reading) : new PrefixPages(source, scope.prefix, reading);
   }
@@ -119,7 +121,7 @@ export class WriteTimeline {
       return;
     }
     const rows = await pages.next();
-    await describeRows(rows, this.describing);
+    await describeRows(options.showsOnlyLines ? withoutFoldedKeys(rows, source.etcdPrefixes) : rows, this.describing);
     context.completeness?.omit(...pages.omissions);
     for (const each of [source, ...options.files]) {
       const oldest = rows.findLast(({ connectionId }) => connectionId === each.configuration.id);
@@ -283,12 +285,13 @@ async function addPreviousStates(
 function correctOrigins({ store }: Source, rows: readonly RevisionRow[]): void {
   const latestTimes = new Map<string, number>();
   for (const row of rows.toReversed()) {
-    const { origin, ...details } = row.details ?? {};
+    const { origin } = row.details ?? {};
     if (row.connectionId === row.subjectId && store?.hasWritten(row.written.modRevision)) {
-      row.details = { ...details, origin: { kind: 'thisWindow' } };
+      row.details = { ...row.details, origin: { kind: 'thisWindow' } };
     } else if (origin?.kind === 'writer' && origin.time !== undefined) {
       const id = latin1FromBytes(row.key);
       const latest = latestTimes.get(id) ?? 0;
+      const { origin: _, ...details } = row.details ?? {};
       row.details = origin.time < latest ? details : row.details;
       latestTimes.set(id, Math.max(latest, origin.time));
     }
