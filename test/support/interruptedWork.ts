@@ -93,7 +93,7 @@ const works: Readonly<Record<WorkName, () => Promise<unknown>>> = {
   },
   import: async () => {
     const store = await openEtcd({ endpoints: [endpoint] });
-    const desired = Array.from({ length: 300 }, (_, index) => ({
+    const desired = Array.from({ length: 1000 }, (_, index) => ({
       key: bytesFromText(`import/${index}`),
       value: bytesFromText('a Secret'),
     }));

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { compareBytes } from '#core/base/bytes';
+import { presentItems } from '#core/base/collections';
 import type { ShapeType } from '#core/base/shape';
 import { countKeys } from '#core/keyspace/countKeys';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
@@ -136,42 +137,53 @@ async function listSelected(
 /** Yields the keys and directories of a level, one in each line. */
 export async function* streamNames(source: Source, input: Input, context: RunContext): AsyncGenerator<string> {
   const { prefix, from } = chooseLevel(source, input, context);
-  const reader = await openListedReader(source, prefix, input, context);
-  if (input.recursive && input.limit === undefined && input.lease === undefined && !from) {
-    for await (const { keys } of walkKeysOfAnswer(reader, prefix, context)) {
+  const reader = await namedReader(source.reader, input.at, context);
+  const isWalked = input.recursive && input.limit === undefined && input.lease === undefined && !from;
+  const warning = warnAboutPrefix(reader, prefix, context);
+  if (isWalked) {
+    for await (const { keys } of afterWarning(warning, walkKeysOfAnswer(reader, prefix, context))) {
       yield linesOf(keys);
     }
     return;
   }
-  for await (const { children } of listPages(source, reader, input, context)) {
+  for await (const { children } of afterWarning(warning, listPages(source, reader, input, context))) {
     yield linesOf(children.map(({ key }) => key));
   }
 }
 
 async function* streamWideTable(source: Source, input: Input, context: RunContext): AsyncGenerator<string> {
   const { prefix } = chooseLevel(source, input, context);
-  const reader = await openListedReader(source, prefix, input, context);
+  const reader = await namedReader(source.reader, input.at, context);
   const { formatWideListing } = await import('./wideListing');
   const leases = input.at === undefined ? source.store?.leases : undefined;
-  yield* formatWideListing(reader, listPages(source, reader, input, context), leases, context);
+  const pages = afterWarning(warnAboutPrefix(reader, prefix, context), listPages(source, reader, input, context));
+  yield* formatWideListing(reader, pages, leases, context);
 }
 
-/** Returns the reader of a stream, after a warning if the prefix is probably not the one that the user means. */
-async function openListedReader(
-  source: Source,
+/** Warns if the prefix is probably not the one that the user means. */
+async function warnAboutPrefix(
+  reader: KeyspaceReader,
   prefix: Uint8Array,
-  { at }: Input,
-  context: RunContext,
-): Promise<KeyspaceReader> {
-  const reader = await namedReader(source.reader, at, context);
-  const note = await zeroDelimitedText(reader, prefix);
-  if (note) {
-    context.warn?.(note);
+  { signal, warn }: RunContext,
+): Promise<void> {
+  const [note, count] = await Promise.all([
+    zeroDelimitedText(reader, prefix),
+    prefix.length > 0 ? countKeys(reader, prefix, { signal }) : undefined,
+  ]);
+  for (const sentence of presentItems([note, count === 0 && noKeysText(prefix)])) {
+    warn?.(sentence);
   }
-  if (prefix.length > 0 && (await countKeys(reader, prefix, { signal: context.signal })) === 0) {
-    context.warn?.(noKeysText(prefix));
+}
+
+/** Lets the first page share its round trips with a warning that must come before it. */
+async function* afterWarning<Page>(warning: Promise<void>, pages: AsyncIterable<Page>): AsyncGenerator<Page> {
+  // It can fail before it is awaited.
+  warning.catch(() => undefined);
+  for await (const page of pages) {
+    await warning;
+    yield page;
   }
-  return reader;
+  await warning;
 }
 
 /** Yields all pages of a level, or only the first one if the input has a limit. */

@@ -4,14 +4,15 @@ import { keyText } from '#core/keyspace/keyText';
 import type { AppliedChange } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
 import type { ChangePlan, PlannedChange } from '#core/writes/changePlan';
+import { rangeAround } from '#core/writes/changePlan';
 import { continueChanges } from '#core/writes/continueChanges';
-import { revisionsOf } from '#core/writes/revisionList';
+import { lastOf, revisionsOf } from '#core/writes/revisionList';
 import { keysText, numberText } from '#report/messageText';
 import type { ApplyContext, ChangeOutcome, ClusterChange } from '../clusterChange';
 import { outcomeSentences } from './outcomeSentences';
 import { recoveryNote, recoveryNoteOf } from './recoveryNote';
 import { type ChangedCluster, withReason } from './shared/changedCluster';
-import { canUndo, rangeAround, singleWrite, type UndoableWrite } from './shared/undoableWrite';
+import { canUndo, singleWrite, type UndoableWrite } from './shared/undoableWrite';
 
 export interface PlanTexts {
   /** The title of the progress. */
@@ -84,7 +85,7 @@ export function applyingPlan(
  */
 export function writeOf(changes: readonly AppliedChange[], range: KeyRange): UndoableWrite | undefined {
   const applied = changes.filter(({ outcome }) => outcome === 'done' || outcome === 'unknown');
-  const revision = applied.findLast(({ outcome }) => outcome === 'done')?.revision ?? 0n;
+  const revision = lastOf(applied.map(each => each.revision ?? 0n));
   return applied.length > 0 ? { range, revision, applied } : undefined;
 }
 

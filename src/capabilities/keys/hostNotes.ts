@@ -32,6 +32,7 @@ export async function hostNotes(
   const unread: Uint8Array[] = [];
   const replaced = new Set<string>();
   const added = new Set<string>();
+  const isAdded = (name: string) => added.has(name);
   for (const { key, before, value } of changes.slice(0, maxRead)) {
     await yieldIfDue();
     if (registryOfKey(key, etcdPrefixes) !== undefined || isSecretByName(key, etcdPrefixes)) {
@@ -41,6 +42,12 @@ export async function hostNotes(
     const nextText = await readText(key, value, typeOf(key), etcdPrefixes);
     if (nextText === undefined) {
       unread.push(key);
+    }
+    // Searching for secrets takes much longer, and only ever removes names.
+    const possible = hostNamesIn(nextText ?? '');
+    const isKnown = formerText ? String(hostNamesIn(formerText)) === String(possible) : possible.every(isAdded);
+    if (isKnown) {
+      continue;
     }
     const formerNames = findHostNames(formerText);
     const nextNames = findHostNames(nextText);

@@ -3,9 +3,10 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '#core/base/bytes';
 import { groupBy } from '#core/base/collections';
-import { Limiter } from '#core/base/concurrency';
+import { Limiter, mapAtOnce } from '#core/base/concurrency';
 import { throwIfUnanswered } from '#core/base/errors';
 import type { CallOptions } from '#core/base/keyValue';
+import { keepValue } from '#core/base/valueFile';
 import type { EtcdReader } from '#core/etcd/etcdReader';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import type { ChangePlan, PlannedChange } from '#core/writes/changePlan';
@@ -179,7 +180,7 @@ export function withGrantedLeases(plan: ChangePlan, granted: ReadonlyMap<bigint,
   const originals = new Map<PlannedChange, PlannedChange>();
   for (const change of plan.changes) {
     const lease = granted.get(change.lease);
-    originals.set(lease === undefined ? change : { ...change, lease }, change);
+    originals.set(lease === undefined ? change : keepValue({ ...change, lease }), change);
   }
   const { groupOf } = plan;
   return {
@@ -215,14 +216,5 @@ export async function grantLeases(
 
 /** Stops at the first failure, because an empty lease does no harm, and expires anyway. */
 export async function revokeUnused({ leases }: EtcdStore, ids: readonly bigint[]): Promise<void> {
-  for (const id of ids) {
-    if (
-      !(await leases.revoke(id).then(
-        () => true,
-        () => false,
-      ))
-    ) {
-      return;
-    }
-  }
+  await mapAtOnce(ids, maxCallsTogether, id => leases.revoke(id)).catch(() => undefined);
 }

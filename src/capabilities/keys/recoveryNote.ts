@@ -23,13 +23,13 @@ export async function recoveryNote(
 ): Promise<string | undefined> {
   const objects = before.flatMap(state => {
     const described = describeRegistryKey(state.key, etcdPrefixes);
-    return described ? [{ ...state, resource: resourceNameOf(described) }] : [];
+    return described ? [{ state, resource: resourceNameOf(described) }] : [];
   });
   const resources = new Set<string>();
-  for (const { key, value, resource } of objects) {
+  for (const { state, resource } of objects) {
     await yieldIfDue();
     // One corrupted object is enough.
-    if (!resources.has(resource) && detailsOfValue(key, value, etcdPrefixes)?.isCorrupted) {
+    if (!resources.has(resource) && detailsOfValue(state.key, state.value, etcdPrefixes)?.isCorrupted) {
       resources.add(resource);
     }
   }

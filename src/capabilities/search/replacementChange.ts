@@ -6,8 +6,10 @@ import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { AppliedChange } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
 import type { PlannedChange } from '#core/writes/changePlan';
+import { rangeAround } from '#core/writes/changePlan';
 import { Generations } from '#core/writes/generations';
 import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
+import { lastOf } from '#core/writes/revisionList';
 import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '#core/writes/rewriteValues';
 import { keysText, numberText } from '#report/messageText';
 import type { ApplyContext } from '../clusterChange';
@@ -16,7 +18,7 @@ import { groupSentences, type OutcomeGroup } from '../keys/outcomeSentences';
 import { type ChangedCluster, objectReader, undoLine, withReason } from '../keys/shared/changedCluster';
 import { bypassLine, connectionLine } from '../keys/shared/changeLines';
 import { writesOfRewrite } from '../keys/shared/plannedWrites';
-import { maxUndoBytes, rangeAround } from '../keys/shared/undoableWrite';
+import { maxUndoBytes } from '../keys/shared/undoableWrite';
 import { type GateOptions, gateChange } from '../keys/writeGate';
 import type { PlannedReplacements, ReplacementRequest } from './shared/planReplacements';
 import type { ValueReplacer } from './shared/replaceInValue';
@@ -44,13 +46,22 @@ export function reviewedReplacement(
   const { isConcerned = () => true, canWrite = () => true } = wanted;
   const rewrite: Rewrite = async keyValue => {
     const { key } = keyValue;
-    const result = isConcerned(key) && canWrite(key) ? await replacer.replace(keyValue) : undefined;
+    if (!isConcerned(key) || !canWrite(key)) {
+      return undefined;
+    }
+    const known = planned.recall(keyValue);
+    if (known) {
+      return known;
+    }
+    const result = await replacer.replace(keyValue);
     if (typeof result === 'object') {
       return result.value;
     }
     return result === 'skipped' ? result : undefined;
   };
-  return replacementChange(cluster, planned, { rewrite, reader, notes: skippedSentences(planned.kept) }, options);
+  // The request stays in memory for Undo, which needs none of the remembered values.
+  const { recall: _, ...request } = planned;
+  return replacementChange(cluster, request, { rewrite, reader, notes: skippedSentences(planned.kept) }, options);
 }
 
 /** Returns true if the former values are kept in memory. Otherwise, Undo reads them from history. */
@@ -116,7 +127,7 @@ export async function replacementChange(
       changed: [range],
       revisions,
       // Undo finds out whether the unknown ones were written.
-      undo: changed + unknown.length > 0 ? { range, revision: [...revisions].at(-1) ?? 0n, ...written } : undefined,
+      undo: changed + unknown.length > 0 ? { range, revision: lastOf(revisions), ...written } : undefined,
     };
   };
   const writes = writesOfRewrite(await reader(), request, replace);

@@ -18,7 +18,7 @@ import type { ClusterHistory } from './internal/clusterHistory';
 import { isHistoryContinued } from './internal/clusterHistory';
 import { memberListMethod, statusMethod } from './internal/clusterMessages';
 import type { GuardedResult } from './internal/guardedWrites';
-import { GuardedWrites, latestOf } from './internal/guardedWrites';
+import { GuardedWrites, latestOf, type TogetherOptions } from './internal/guardedWrites';
 import type {
   Comparison,
   PutRequest,
@@ -491,12 +491,17 @@ export class EtcdStore {
    * @throws {EtcdscopeError} `request.tooLarge` for more keys than {@link findOperationLimit} has found, 128 by default, or if the server refuses their size (1.5 MiB together by
    * default); `store.readOnly`, `lease.notFound`, `cluster.noSpace`.
    */
-  async writeTogether(writes: readonly GuardedWrite[], { signal }: CallOptions = {}): Promise<GuardedResult> {
+  async writeTogether(
+    writes: readonly GuardedWrite[],
+    { signal, followsWrite }: TogetherOptions = {},
+  ): Promise<GuardedResult> {
     this.checkWritable('writeTogether');
     for (const { key } of writes) {
       checkKey(key);
     }
-    return writes.length === 0 ? { conflicts: [] } : this.guardedWrites.write(writes, { isReported: true, signal });
+    return writes.length === 0
+      ? { conflicts: [] }
+      : this.guardedWrites.write(writes, { isReported: true, followsWrite, signal });
   }
 
   /** Returns the status of a member. */

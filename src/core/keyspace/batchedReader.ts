@@ -31,7 +31,7 @@ interface WaitingRead {
  * answer: it would not notice a later compaction.
  */
 export class BatchedReader implements KeyspaceReader {
-  private readonly size = new PageSize();
+  private readonly size = new PageSize(2 * maxRequests * maxRangesTogether);
   private readonly waiting: WaitingRead[] = [];
   /** Batches that must be sent as they are: the parts of one that has failed, and single large reads. */
   private readonly fixedBatches: (readonly WaitingRead[])[] = [];

@@ -39,7 +39,7 @@ export function hostNamesIn(text: string, { urlsOnly = false } = {}): readonly s
 }
 
 function isHost(name: string, minLabels: number): boolean {
-  if (name.length > maxName) {
+  if (name.length > maxName || (minLabels > 1 && !name.includes('.'))) {
     return false;
   }
   const labels = name.split('.');

@@ -5,6 +5,7 @@
  * owners first. The report says which of them have stayed so.
  */
 
+import { emptyBytes, equalBytes } from '../base/bytes';
 import { batchesOf, runsOf } from '../base/collections';
 import type { EtcdStore } from '../etcd/etcdStore';
 import { isEditError } from '../formats/editError';
@@ -34,14 +35,14 @@ export interface ApplyReturningOptions extends ApplyOptions {
 export async function applyReturning(
   store: EtcdStore,
   plan: ChangePlan,
-  { codec, signal, onProgress }: ApplyReturningOptions,
+  { codec, signal, onProgress, window }: ApplyReturningOptions,
 ): Promise<ChangeReport> {
   const applied: AppliedChange[] = [];
   let ended: Omit<ChangeReport, 'changes'> = { outcome: 'done' };
   for (const { changes, isLarge } of sectionsOf(plan)) {
     if (ended.outcome === 'done') {
       const done = applied.length;
-      const options = { codec, signal, onProgress: (count: number) => onProgress?.(done + count) };
+      const options = { codec, signal, window, onProgress: (count: number) => onProgress?.(done + count) };
       const section = { ...plan, changes };
       const report = isLarge ? await applyLarge(store, section, options) : await applyChanges(store, section, options);
       ended = { outcome: report.outcome, ...(report.reason && { reason: report.reason }) };
@@ -106,10 +107,8 @@ async function applyLarge(
   for (const [index, change] of created.entries()) {
     const applied = first.changes[index] as AppliedChange;
     const isWritten = applied.outcome === 'done' || applied.outcome === 'unknown';
-    results.set(
-      change,
-      isWritten && applied.change.value !== change.value ? { ...applied, lacksOwner: true } : applied,
-    );
+    const isDetached = !equalBytes(applied.change.value ?? emptyBytes, change.value ?? emptyBytes);
+    results.set(change, isWritten && isDetached ? { ...applied, lacksOwner: true } : applied);
   }
   const reportOf = ({ outcome, reason }: ChangeReport): ChangeReport => ({
     outcome,

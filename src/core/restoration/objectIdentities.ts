@@ -1,8 +1,10 @@
 /** Adapts objects from elsewhere, such as a file or a different cluster, to the cluster that they are written to. */
+
 import { randomUUID } from 'node:crypto';
 import { equalBytes } from '../base/bytes';
 import { presentItems } from '../base/collections';
 import { yieldIfDue } from '../base/eventLoop';
+import { keepValue } from '../base/valueFile';
 import { isEditError } from '../formats/editError';
 import { isJsonObject, objectAt } from '../formats/json';
 import { placeOfKey } from '../kubernetes/objectKinds';
@@ -41,6 +43,10 @@ export async function withIdentities(
   for (const change of changes) {
     await yieldIfDue();
     const { key, before, value } = change;
+    if (uids.size === 0 && !describeStoredKey(key, etcdPrefixes)) {
+      adapted.push(change);
+      continue;
+    }
     const current = before && !before.isValueMissing ? await codec.plaintextOf(key, before.value) : undefined;
     const next =
       value &&
@@ -49,7 +55,7 @@ export async function withIdentities(
       ));
     const isSame = next && next !== value && before && !before.isValueMissing && equalBytes(next, before.value);
     if (!isSame || before.lease !== change.lease) {
-      adapted.push(next ? { ...change, value: next } : change);
+      adapted.push(next && next !== value ? keepValue({ ...change, value: next }) : change);
     }
   }
   return adapted;

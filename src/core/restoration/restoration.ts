@@ -3,8 +3,7 @@
  *
  * Writes many keys with former values, in the order and with the uids that Kubernetes requires.
  */
-import type { BatchLimits } from '../base/collections';
-import { batchesOf } from '../base/collections';
+import { sumOf } from '../base/collections';
 import type { EtcdscopeError } from '../base/errors';
 import { throwIfAborted, throwIfUnexpected } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
@@ -63,8 +62,10 @@ export interface RestorationPlan extends ReturnPlan<PlannedKey> {
 /** The maximum size of the former values that a plan keeps, in bytes. Others are read again when they are written. */
 const maxKeptBytes = 64 * 1024 * 1024;
 
-/** The number of keys that are compared and written before the next ones are read, unless one part has more. */
-const together: BatchLimits<readonly PlannedKey[]> = { maxItems: Infinity, maxSize: 128, sizeOf: part => part.length };
+/** The number of keys that are compared and written before the next ones are read. A part is never divided. */
+const pageKeys = { usual: 128, ofSmallValues: 1024 };
+/** Values are small if they have at most so many bytes on average. */
+const smallValueBytes = 2048;
 
 /**
  * Reads the former states of keys, and decides how they return. Nothing is written.
@@ -136,9 +137,23 @@ export async function* restorationPages(
   { signal }: CallOptions,
 ): AsyncGenerator<NextChanges> {
   const compression = new CompressedWrites({ reader: target, codec: source.codec });
-  for (const parts of batchesOf(plan.parts, together)) {
+  let limit = pageKeys.usual;
+  let parts: (readonly PlannedKey[])[] = [];
+  let count = 0;
+  for (const [index, part] of plan.parts.entries()) {
+    parts.push(part);
+    count += part.length;
+    const following = plan.parts[index + 1];
+    if (following && count + following.length <= limit) {
+      continue;
+    }
     throwIfAborted(signal);
-    yield await listChanges(source, target, parts.flat(), compression, { ...plan, signal });
+    const next = await listChanges(source, target, parts.flat(), compression, { ...plan, signal });
+    const bytes = sumOf(next.changes, ({ value, before }) => Math.max(value?.length ?? 0, before?.value.length ?? 0));
+    limit = bytes < next.changes.length * smallValueBytes ? pageKeys.ofSmallValues : pageKeys.usual;
+    parts = [];
+    count = 0;
+    yield next;
   }
 }
 

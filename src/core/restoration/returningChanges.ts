@@ -1,7 +1,8 @@
 /** Adapts the changes that create deleted objects again. */
 
 import { yieldIfDue } from '../base/eventLoop';
-import type { CallOptions, KeyValue } from '../base/keyValue';
+import type { CallOptions } from '../base/keyValue';
+import { keepValue } from '../base/valueFile';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
@@ -73,18 +74,14 @@ export async function returningChanges<T extends ReturningItem>(
     }
   }
   const { parts, uids, recreated, ownerless } = await planReturn(target, returning, options);
-  const claims = await claimsAmong(
-    { reader: target, codec },
-    parts.flat().map(({ key, exists, item }) => ({ key, exists, value: item.change.value as Uint8Array })),
-    options,
-  );
+  const claims = await claimsAmong({ reader: target, codec }, parts.flat(), options);
   const groups = new Map<PlannedChange, number>();
   const changes: T[] = [];
   for (const [index, part] of parts.entries()) {
     for (const { key, item } of part) {
       const state = { key, value: item.change.value as Uint8Array };
       const value = await valueToWrite(codec, state, { uids, binding: claims.bindings.get(keyText(key)) });
-      const change = { ...item.change, value };
+      const change = keepValue({ ...item.change, value });
       groups.set(change, index);
       changes.push({ ...item, change });
     }
@@ -99,17 +96,18 @@ export async function returningChanges<T extends ReturningItem>(
   };
 }
 
-/** Compares the claims among some states with the volumes that they had. */
+/** Compares the claims among some objects with the volumes that they had. */
 async function claimsAmong(
   target: ObjectSource,
-  states: readonly (Pick<KeyValue, 'key' | 'value'> & { readonly exists: boolean })[],
+  objects: readonly { readonly key: Uint8Array; readonly exists: boolean; readonly item: ReturningItem }[],
   options: CallOptions,
 ): Promise<ClaimedVolumes> {
   const claims: ReturningObject<ClaimFacts>[] = [];
   const volumes: ReturningObject<VolumeFacts>[] = [];
-  for (const state of states) {
-    const place = placeOfStoredKey(state.key, target.reader.etcdPrefixes);
-    const returning = { key: state.key, exists: state.exists };
+  for (const { item, key, exists } of objects) {
+    const state = { key, value: item.change.value as Uint8Array };
+    const place = placeOfStoredKey(key, target.reader.etcdPrefixes);
+    const returning = { key, exists };
     if (place?.described.resource === 'persistentvolumeclaims') {
       const facts = await readObjectFacts(target, state, claimFacts);
       if (facts) {

@@ -1,6 +1,7 @@
 /** Judges by a name whether its value is secret: the name of a field, a variable, an option or a key. */
 
 import { latin1FromBytes } from '../base/bytes';
+import { copiedText } from '../base/memory';
 import { matchesAny, patterns } from './internal/secretRules';
 
 /** Words that can follow without changing the meaning, as in `client-key-data` or `db_pass_prod`. */
@@ -31,7 +32,7 @@ export function isSecretName(name: string): boolean {
     }
     isSecret = judgeName(name);
     // Without a copy, a name would keep the whole text from which it was cut in memory.
-    judgedNames.set(structuredClone(name), isSecret);
+    judgedNames.set(copiedText(name), isSecret);
   }
   return isSecret;
 }

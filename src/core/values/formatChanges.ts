@@ -5,9 +5,10 @@
  * reads it.
  */
 
+import { getOrCreate } from '../base/collections';
 import { guessLanguage } from '../formats/guessLanguage';
 import type { FieldPath, JsonValue } from '../formats/json';
-import { isJsonObject, pathText } from '../formats/json';
+import { isJsonObject } from '../formats/json';
 import type { DecodedValue } from '../kubernetes/decodedValue';
 import { isLineWithEnd } from '../kubernetes/decodedValue';
 import { readWireStructure, type WireField } from '../protobuf/wireStructure';
@@ -104,47 +105,67 @@ function scalarTypeOf(value: DecodedValue | undefined): JsonType {
   return text === 'true' || text === 'false' ? 'boolean' : 'string';
 }
 
+/** All writes to a directory have the same neighbors. */
+const typesOfNeighbors = new WeakMap<DecodedValue, FieldTypes>();
+
 function typeChanges(
   edited: DecodedValue,
   stored: DecodedValue | undefined,
   neighbors: readonly DecodedValue[],
 ): readonly FormatChange[] {
   const own = typesIn(stored);
-  const others = neighbors.map(typesIn);
-  const changes = [...typesIn(edited)].flatMap(([field, types]) => {
-    const ofOwn = [...(own.get(field)?.keys() ?? [])];
+  const others = neighbors.map(each => getOrCreate(typesOfNeighbors, each, () => typesIn(each)));
+  const changes: FormatChange[] = [];
+  for (const [field, types] of typesIn(edited)) {
     // One directory can have objects and arrays. Only fields of the same name are comparable.
-    const ofOthers = field === '' ? [] : others.flatMap(each => [...(each.get(field)?.keys() ?? [])]);
-    const [from, ...more] = new Set(ofOwn.length > 0 ? ofOwn : ofOthers);
-    // An edit that returns to the type of all neighbors is a repair.
-    const isRepair = (to: JsonType) => ofOthers.length > 0 && ofOthers.every(type => type === to);
-    return [...types].flatMap(([to, path]): FormatChange[] =>
-      from && more.length === 0 && from !== to && !isRepair(to) ? [{ code: 'fieldType', path, from, to }] : [],
-    );
-  });
+    const comparable = field === '' ? [] : others;
+    const ofOwn = own.get(field);
+    const usual = findOnlyType(ofOwn ? [own] : comparable, field);
+    for (const [to, path] of types) {
+      // An edit that returns to the type of all neighbors is a repair.
+      if (usual && usual !== to && findOnlyType(comparable, field) !== to) {
+        changes.push({ code: 'fieldType', path, from: usual, to });
+      }
+    }
+  }
   return changes.slice(0, maxChanges);
 }
+
+/** Returns the type that a field has in all values that have it; undefined if there are several, or none. */
+function findOnlyType(values: readonly FieldTypes[], field: string): JsonType | undefined {
+  let only: JsonType | undefined;
+  for (const value of values) {
+    for (const type of value.get(field)?.keys() ?? []) {
+      if (only !== undefined && only !== type) {
+        return undefined;
+      }
+      only = type;
+    }
+  }
+  return only;
+}
+
+type FieldTypes = ReadonlyMap<string, ReadonlyMap<JsonType, FieldPath>>;
 
 /**
  * Returns the types of each field, each with its first place. The items of an array are one field, and `null` has no
  * type.
  */
-function typesIn(decoded: DecodedValue | undefined): ReadonlyMap<string, ReadonlyMap<JsonType, FieldPath>> {
+function typesIn(decoded: DecodedValue | undefined): FieldTypes {
   const fields = new Map<string, Map<JsonType, FieldPath>>();
   let left = maxFields;
-  const visit = (value: JsonValue, path: FieldPath) => {
+  const visit = (value: JsonValue, path: FieldPath, field: string) => {
     if (value === null || left-- <= 0 || path.length > maxDepth) {
       return;
     }
     const type = nameJsonType(value);
-    const field = pathText(path.map(part => (typeof part === 'number' ? 0 : part)));
     const types = fields.get(field) ?? new Map<JsonType, FieldPath>();
     fields.set(field, types.set(type, types.get(type) ?? path));
     for (const [name, child] of listChildren(value)) {
-      visit(child, [...path, name]);
+      visit(child, [...path, name], typeof name === 'number' ? `${field}[` : `${field}.${name.length}.${name}`);
     }
   };
-  visit((decoded?.format === 'json' && decoded.object) || null, []);
+  visit((decoded?.format === 'json' && decoded.object) || null, [], '');
   return fields;
 }
 

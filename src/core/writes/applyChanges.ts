@@ -2,22 +2,24 @@
 
 import { equalBytes } from '../base/bytes';
 import type { BatchLimits } from '../base/collections';
-import { batchesOf, runsOf } from '../base/collections';
 import type { EtcdscopeError } from '../base/errors';
 import { throwIfAborted, throwIfUnexpected } from '../base/errors';
 import type { EtcdStore } from '../etcd/etcdStore';
 import type { GuardedWrite } from '../etcd/lostWrite';
 import { readKey } from '../keyspace/readKey';
-import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import type { ChangePlan, ChangeRebase, PlannedChange } from './changePlan';
-import { sharingRevisions, watchedBy, withDistinctRevisions } from './distinctRevisions';
+import { sharingRevisions } from './distinctRevisions';
+import { TransactionQueue } from './internal/transactionQueue';
 import { expectedState, maxWriteAttempts, pauseAfterConflict } from './writeAttempts';
+import { WriteWindow } from './writeWindow';
 
 export interface ApplyOptions {
   /** Cancels between two transactions. */
   readonly signal?: AbortSignal;
   /** Called after each transaction with the number of changes that are decided. */
   readonly onProgress?: (done: number) => void;
+  /** For the pages of one change, so that each of them need not find the pace of the member again. */
+  readonly window?: WriteWindow | undefined;
 }
 
 export interface AppliedChange {
@@ -48,8 +50,8 @@ export interface AppliedChange {
 /** The result of {@link applyChanges}, for the whole plan and for each change. */
 export interface ChangeReport {
   /**
-   * `stopped`: an error has ended it, or without a `reason` a key that could not be written. The changes before are
-   * done, those after it `notReached`.
+   * `stopped`: an error has ended it, or without a `reason` a key that could not be written. The changes that were
+   * not sent yet are `notReached`.
    */
   readonly outcome: 'done' | 'stopped' | 'cancelled';
   /** In the order of the plan. */
@@ -86,9 +88,6 @@ function countComparisons(changes: readonly PlannedChange[]): number {
   }
   return changes.some(({ before }) => before) ? 2 : 1;
 }
-
-/** The maximum number of transactions at the same time. */
-const maxAtOnce = 32;
 
 /**
  * Carries out a plan in transactions of many keys. A key that somebody else has written in the meantime is left alone,
@@ -173,9 +172,10 @@ async function retryConflict(
 
 async function applyOnce(
   store: EtcdStore,
-  { changes, groupOf, isUnordered = false, stopsAtConflict = false }: ChangePlan,
-  { signal, onProgress }: ApplyOptions = {},
+  plan: ChangePlan,
+  { signal, onProgress, window = new WriteWindow() }: ApplyOptions = {},
 ): Promise<ChangeReport> {
+  const { changes, stopsAtConflict = false } = plan;
   const applied = new Map<PlannedChange, AppliedChange>();
   const decide = (some: readonly PlannedChange[], result: Omit<AppliedChange, 'change'>) => {
     for (const change of some) {
@@ -188,10 +188,7 @@ async function applyOnce(
     changes: changes.map(change => applied.get(change) ?? { change, outcome: 'notReached' }),
     ...(reason && { reason }),
   });
-  const limits = transactionLimits(changes);
-  const batches = groupOf ? groupedBatches(changes, limits, groupOf) : batchesOf(changes, limits);
-  /** The transactions that come next. */
-  const waiting: (readonly PlannedChange[])[] = [];
+  const queue = new TransactionQueue(plan, transactionLimits(changes), store.etcdPrefixes);
   /** Gives changes a revision of their own, unless somebody else has done so. */
   const writeAgain = async (some: readonly PlannedChange[], revision: bigint): Promise<Stop | undefined> => {
     for (const change of some) {
@@ -213,7 +210,9 @@ async function applyOnce(
     try {
       throwIfAborted(signal);
       // Without the signal: a transaction that was sent is awaited, so that its outcome is known.
-      const { revision, conflicts } = await store.writeTogether(batch.flatMap(writesOf));
+      const { revision, conflicts } = await window.send(batch.length, followsWrite =>
+        store.writeTogether(batch.flatMap(writesOf), { followsWrite }),
+      );
       if (revision === undefined) {
         const conflictOf = (change: PlannedChange) =>
           conflicts.find(({ key }) => [change, change.movedFrom].some(each => each && equalBytes(each.key, key)));
@@ -228,7 +227,7 @@ async function applyOnce(
           return { outcome: 'stopped' };
         }
         if (others.length > 0) {
-          waiting.unshift(others);
+          queue.addNext(others);
         }
       } else {
         decide(batch, { outcome: 'done', revision });
@@ -251,68 +250,20 @@ async function applyOnce(
         decide(batch, { outcome: error.code === 'lease.notFound' ? 'leaseGone' : 'tooLarge' });
         return stopsAtConflict ? { outcome: 'stopped' } : undefined;
       }
-      waiting.unshift(batch.slice(0, half), batch.slice(half));
+      queue.addNext(batch.slice(0, half), batch.slice(half));
     }
     return undefined;
   };
-  for (const round of isUnordered ? [batches] : batches.map(batch => [batch])) {
-    waiting.push(...round.flatMap(batch => withDistinctRevisions(batch, store.etcdPrefixes, groupOf)));
-    while (waiting.length > 0) {
-      const next = waiting.splice(0, isUnordered ? maxAtOnce : independentBatches(waiting, store.etcdPrefixes));
-      const stops = await Promise.all(next.map(write));
-      // After a conflict, the plan can continue. After an error, it cannot.
-      const stopped = stops.find(stop => stop?.reason ?? stop?.outcome === 'cancelled') ?? stops.find(Boolean);
-      if (stopped) {
-        return report(stopped.outcome, stopped.reason);
-      }
-    }
-  }
-  return report('done');
-}
-
-/**
- * Returns how many of the next batches can be written at the same time: single objects of one resource do not depend on
- * each other.
- */
-function independentBatches(waiting: readonly (readonly PlannedChange[])[], etcdPrefixes: EtcdPrefixes): number {
-  const watchedByOnly = ([change, ...others]: readonly PlannedChange[]) =>
-    change && others.length === 0 ? watchedBy(change, etcdPrefixes).join('\n') : '';
-  const watched = watchedByOnly(waiting[0] ?? []);
-  const end = waiting.slice(0, maxAtOnce).findIndex(batch => watched === '' || watchedByOnly(batch) !== watched);
-  return end < 0 ? Math.min(waiting.length, maxAtOnce) : Math.max(end, 1);
+  const stops = await queue.run(window, write);
+  // After a conflict, the plan can continue. After an error, it cannot.
+  const stopped =
+    stops.find(({ reason }) => reason) ?? stops.find(({ outcome }) => outcome === 'cancelled') ?? stops[0];
+  return report(stopped?.outcome ?? 'done', stopped?.reason);
 }
 
 export function writesOf({ key, before, value, lease, movedFrom }: PlannedChange): readonly GuardedWrite[] {
   const write = { key, ...expectedState(before), lease, ...(value && { value }) };
   return movedFrom ? [{ key: movedFrom.key, ...expectedState(movedFrom) }, write] : [write];
-}
-
-/**
- * Splits a list into batches as `batchesOf` does, but keeps neighbors of one group together, unless they exceed a batch
- * on their own.
- * @param groupOf Returns the group of an item. Items without one are independent.
- */
-function groupedBatches<T>(
-  items: readonly T[],
-  { maxItems, maxSize, sizeOf }: BatchLimits<T>,
-  groupOf: (item: T) => unknown,
-): (readonly T[])[] {
-  const sizeOfAll = (group: readonly T[]) => group.reduce((sum, item) => sum + sizeOf(item), 0);
-  const fitting = runsOf(items, groupOf).flatMap(group => batchesOf(group, { maxItems, maxSize, sizeOf }));
-  const batches: T[][] = [];
-  let size = 0;
-  for (const group of fitting) {
-    const own = sizeOfAll(group);
-    const batch = batches.at(-1);
-    if (batch && batch.length + group.length <= maxItems && size + own <= maxSize) {
-      batch.push(...group);
-      size += own;
-    } else {
-      batches.push([...group]);
-      size = own;
-    }
-  }
-  return batches;
 }
 
 /**

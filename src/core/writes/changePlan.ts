@@ -3,14 +3,17 @@
  * carried out, and its reverse undoes it.
  */
 
-import { emptyBytes, equalBytes, latin1FromBytes } from '../base/bytes';
+import { compareBytes, emptyBytes, equalBytes, latin1FromBytes } from '../base/bytes';
+import { throwUnless } from '../base/errors';
+import { type KeyRange, nextKey } from '../base/keyRange';
 import type { CallOptions, KeyValue } from '../base/keyValue';
+import type { InValueFile } from '../base/valueFile';
 import { BatchedReader } from '../keyspace/batchedReader';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { readKey } from '../keyspace/readKey';
 
 /** What a key is to become. */
-export interface DesiredKey {
+export interface DesiredKey extends InValueFile {
   readonly key: Uint8Array;
   /** Absent to delete the key. */
   readonly value?: Uint8Array;
@@ -20,7 +23,7 @@ export interface DesiredKey {
   readonly basedOn?: { readonly state: KeyValue | undefined };
 }
 
-export interface PlannedChange {
+export interface PlannedChange extends InValueFile {
   readonly key: Uint8Array;
   /** The key when the plan was made; absent if it did not exist. It is written only if it is still the same. */
   readonly before?: KeyValue;
@@ -44,7 +47,7 @@ export interface ChangePlan {
   readonly unchanged: number;
   /** Returns the group of a change. Neighbors of one group are written in one transaction, if it has room for them. */
   readonly groupOf?: (change: PlannedChange) => unknown;
-  /** True if the changes do not depend on each other: several transactions are then sent at the same time. */
+  /** True if not even the objects of Kubernetes among the changes depend on each other. */
   readonly isUnordered?: boolean;
   /** Without it, every write of another client is a conflict. */
   readonly rebase?: ChangeRebase;
@@ -62,8 +65,25 @@ export async function* withCurrentStates<T extends Pick<KeyValue, 'key'>>(
   items: readonly T[],
   { signal, keysOnly = false }: CallOptions & { readonly keysOnly?: boolean },
 ): AsyncGenerator<readonly [T, KeyValue | undefined]> {
+  if (items.length >= manyKeys && (await isEmptyAround(reader, items, { signal }))) {
+    yield* items.map(item => [item, undefined] as const);
+    return;
+  }
   const batched = new BatchedReader(reader, { signal });
   yield* batched.each(items, async item => [item, await readKey(batched, item.key, { keysOnly })] as const);
+}
+
+/** Reading so many keys takes several round trips. One more can show that none exists, as in a new directory. */
+const manyKeys = 1000;
+
+async function isEmptyAround(
+  reader: KeyspaceReader,
+  items: readonly Pick<KeyValue, 'key'>[],
+  options: CallOptions,
+): Promise<boolean> {
+  const counting = reader.range({ ...rangeAround(items), countOnly: true }, options);
+  const counted = await counting.catch(error => void throwUnless(error, 'auth.permissionDenied'));
+  return counted?.count === 0;
 }
 
 /** The maximum size of the former values of a plan, in bytes. Those of further keys are not kept. */
@@ -84,7 +104,7 @@ export async function planChanges(
   let formerBytes = 0;
   for await (const [each, before] of withCurrentStates(reader, unread, { signal })) {
     for (const change of changeOf(each, before)) {
-      formerBytes += before?.value.length ?? 0;
+      formerBytes += before && !each.valueFile ? before.value.length : 0;
       changes.push(before && formerBytes > maxFormerBytes ? { ...change, before: withoutValue(before) } : change);
     }
   }
@@ -96,11 +116,29 @@ export function withoutValue(state: KeyValue): KeyValue {
   return { ...state, value: emptyBytes, isValueMissing: true };
 }
 
-function changeOf({ key, value, lease: wanted }: DesiredKey, before: KeyValue | undefined): readonly PlannedChange[] {
+function changeOf(desired: DesiredKey, before: KeyValue | undefined): readonly PlannedChange[] {
+  const { key, value, lease: wanted, valueFile } = desired;
   const lease = wanted ?? before?.lease ?? 0n;
   const isSame =
     value === undefined
       ? before === undefined
       : before !== undefined && before.lease === lease && equalBytes(before.value, value);
-  return isSame ? [] : [{ key, lease, ...(before && { before }), ...(value && { value }) }];
+  if (isSame) {
+    return [];
+  }
+  const change = { key, lease, ...(before && { before: valueFile?.keep(before) ?? before }), ...(value && { value }) };
+  return [valueFile ? valueFile.keep({ ...change, valueFile }) : change];
+}
+
+/** Returns the smallest range that contains all changed keys. */
+export function rangeAround(changes: readonly Pick<PlannedChange, 'key'>[]): KeyRange {
+  let first = changes[0]?.key;
+  let last = first;
+  for (const { key } of changes) {
+    first = first && compareBytes(key, first) < 0 ? key : first;
+    last = last && compareBytes(key, last) > 0 ? key : last;
+  }
+  return first && last
+    ? { key: first, rangeEnd: nextKey(last) }
+    : { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 }

@@ -12,6 +12,7 @@ import { throwUnless } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import { prefixRange } from '../base/keyRange';
 import type { CallOptions, KeyValue } from '../base/keyValue';
+import { keepValue } from '../base/valueFile';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { findResourceDirectory } from '../kubernetes/registryObjects';
 import { isEncryptedAtRest, readAtRestNames } from '../values/atRestLabel';
@@ -94,7 +95,8 @@ export class CompressedWrites {
     if (!adapted || adapted === value) {
       return change;
     }
-    return adapted === before?.value && lease === before.lease ? undefined : { ...change, value: adapted };
+    const isSame = lease === before?.lease && equalBytes(adapted, before.value);
+    return isSame ? undefined : keepValue({ ...change, value: adapted });
   }
 
   /** As {@link adaptChange}. Omits the changes that change nothing. */

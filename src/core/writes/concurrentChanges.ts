@@ -35,7 +35,7 @@ export async function isStatusUpdate(codec: ValueCodec, shown: StoredState, curr
   const read = async ({ key, value }: StoredState) =>
     kubernetesObject(decodeValue(key, await codec.plaintextOf(key, value)));
   const before = await read(shown);
-  const after = await read(current);
+  const after = before && (await read(current));
   return (
     before !== undefined && after !== undefined && shown.lease === current.lease && isSameExceptStatus(before, after)
   );

@@ -9,6 +9,7 @@ import { getOrCreate } from '../base/collections';
 import { throwUnless } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import type { KeyValue } from '../base/keyValue';
+import { keepValue } from '../base/valueFile';
 import {
   equalJson,
   type FieldPath,
@@ -88,7 +89,7 @@ export class Generations {
   async continueChange(change: PlannedChange): Promise<PlannedChange> {
     const { key, value, before } = change;
     const continued = value && before && (await this.continue({ key, value }, before.value));
-    return continued && continued !== value ? { ...change, value: continued } : change;
+    return continued && continued !== value ? keepValue({ ...change, value: continued }) : change;
   }
 
   /** As {@link continueChange}. Omits the changes that differ from their keys only in the generation. */

@@ -10,7 +10,7 @@ import type { NameObstacle } from './moveKeys';
 import { findRenameObstacle } from './moveKeys';
 
 export interface RenamedCopies {
-  readonly copies: readonly Required<Omit<DesiredKey, 'basedOn'>>[];
+  readonly copies: readonly Required<Omit<DesiredKey, 'basedOn' | 'valueFile'>>[];
   /** Keys that cannot be used under the new name, by the reason: see `LeftReason`. */
   readonly encrypted: readonly Uint8Array[];
   readonly kubernetes: readonly Uint8Array[];

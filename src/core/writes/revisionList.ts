@@ -48,3 +48,8 @@ function joinRanges(ranges: RevisionList): RevisionList {
   }
   return joined;
 }
+
+/** Returns the latest revision; 0n if there is none. Transactions that travel together can end in any order. */
+export function lastOf(revisions: Iterable<bigint>): bigint {
+  return [...revisions].reduce((last, each) => (each > last ? each : last), 0n);
+}

@@ -171,11 +171,14 @@ describe('what a killed process has left', function () {
     assert.ok(!(await noteText()).includes(Buffer.from('a Secret').toString('base64')));
     const [change] = await interrupted();
     assert.ok(change);
-    const { written } = await writtenKeysOfJournal(store, change);
-    assert.equal(change.count, 300);
-    assert.ok(written.length > 0 && written.length < 300, String(written.length));
-    assert.equal(written.length, await countKeys(store, bytesFromText('import/')));
-    assert.ok(written.every(key => textFromBytes(key)?.startsWith('import/')));
+    assert.equal(change.count, 1000);
+    // Transactions that were on their way can still arrive.
+    await eventually('the count of the written keys', async () => {
+      const { written } = await writtenKeysOfJournal(store, change);
+      assert.ok(written.length > 0 && written.length < 1000, String(written.length));
+      assert.equal(written.length, await countKeys(store, bytesFromText('import/')));
+      assert.ok(written.every(key => textFromBytes(key)?.startsWith('import/')));
+    });
   });
 
   it('is small, however many keys are changed, and nothing at all after the change', async () => {

@@ -160,7 +160,9 @@ describe('generated plans beside other writers and failures @slow', function () 
     const gateway = new Gateway(etcd.endpoints[(leader + 1) % 3] ?? '');
     const options = [`--endpoints=${etcd.endpoints.join()}`, `--confirm=${etcd.endpoints.join()}`, '-o', 'json'];
     const isAtomic = random.below(3) === 0;
-    const count = isAtomic ? 2 + random.below(62) : 200 + random.below(700);
+    // With so many keys, several transactions are on their way when the leader fails.
+    const fewest = trouble === 'leader' ? 2000 : 200;
+    const count = isAtomic ? 2 + random.below(62) : fewest + random.below(700);
     const stored: Keys = new Map(
       Array.from({ length: count }, (_, index) => [
         `${root}a/${String(index).padStart(3, '0')}`,

@@ -6,11 +6,13 @@ import { prefixRange } from '#core/base/keyRange';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { applyReturning } from '#core/restoration/applyReturning';
 import { applyAtomically } from '#core/writes/applyAtomically';
-import type { AppliedChange } from '#core/writes/applyChanges';
+import type { AppliedChange, ApplyOptions } from '#core/writes/applyChanges';
 import { runWithJournal } from '#core/writes/changeJournal';
 import type { PlannedChange } from '#core/writes/changePlan';
+import { rangeAround } from '#core/writes/changePlan';
 import { rebaseIgnoringStatus } from '#core/writes/concurrentChanges';
 import { revisionsOf } from '#core/writes/revisionList';
+import { WriteWindow } from '#core/writes/writeWindow';
 import { namesOf } from '#report/keyInput';
 import { keysText, numberText } from '#report/messageText';
 import type { ApplyContext, ChangeOutcome } from '../../clusterChange';
@@ -18,7 +20,7 @@ import { writeOf } from '../applyPlan';
 import { grantLeases, revokeUnused, withGrantedLeases } from '../newLeases';
 import { groupSentences, type OutcomeGroup } from '../outcomeSentences';
 import { objectReader, withReason } from '../shared/changedCluster';
-import { canUndo, rangeAround, type UndoableWrite } from '../shared/undoableWrite';
+import { canUndo, type UndoableWrite } from '../shared/undoableWrite';
 import type { KeyPlan } from './keyPlan';
 
 /**
@@ -31,6 +33,7 @@ export async function applyExactly(plan: KeyPlan, task: string, context: ApplyCo
   const store = await context.writer(cluster);
   const granted = await grantLeases(store, newLeases, signal);
   const tally = new Tally();
+  const window = new WriteWindow();
   let undo: UndoableWrite | undefined;
   try {
     for await (const changes of plan.pages({ signal })) {
@@ -39,7 +42,7 @@ export async function applyExactly(plan: KeyPlan, task: string, context: ApplyCo
       const keys = changes.map(({ key, before }) => ({ key, modRevision: before?.modRevision ?? 0n }));
       const note = { connectionId: cluster.configuration.id, task, keys, count, isRepeatable: true };
       const report = await runWithJournal(store, note, () =>
-        applyPage(store, plan, changes, granted, { signal, onProgress }),
+        applyPage(store, plan, changes, granted, { signal, onProgress, window }),
       );
       tally.add(report.changes);
       undo = plan.isAtomic && canUndo(changes) ? writeOf(report.changes, rangeAround(changes)) : undefined;
@@ -62,7 +65,7 @@ function applyPage(
   { cluster, groupOf, isAtomic }: KeyPlan,
   changes: readonly PlannedChange[],
   granted: ReadonlyMap<bigint, bigint>,
-  options: Pick<ApplyContext, 'signal'> & { readonly onProgress: (decided: number) => void },
+  options: ApplyOptions,
 ) {
   const { codec } = objectReader(cluster, store);
   const rebase = cluster.isStrict ? undefined : rebaseIgnoringStatus(codec);

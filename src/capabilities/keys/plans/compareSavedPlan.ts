@@ -1,7 +1,7 @@
 /** Compares the rows of a saved plan with the cluster: each is still to be written, already done, or stale. */
 
 import { bytesFromText, equalBytes } from '#core/base/bytes';
-import { sumOf } from '#core/base/collections';
+import { presentItems, sumOf } from '#core/base/collections';
 import { EtcdscopeError, throwUnless } from '#core/base/errors';
 import { yieldIfDue } from '#core/base/eventLoop';
 import type { CallOptions, KeyValue } from '#core/base/keyValue';
@@ -117,6 +117,14 @@ function keyOf(text: string): Uint8Array {
 
 type Verdict = PlannedChange | 'done' | 'stale';
 
+interface ComparedPage {
+  readonly changes: PlannedChange[];
+  readonly stale: Uint8Array[];
+  done: number;
+}
+
+const maxPageBytes = 16 * 1024 * 1024;
+
 class Comparison {
   readonly groups = new WeakMap<PlannedChange, number>();
   readonly newLeases: ReadonlyMap<bigint, number>;
@@ -130,35 +138,50 @@ class Comparison {
     this.newLeases = new Map(file.header.newLeases?.map(({ id, seconds }) => [BigInt(id), seconds]));
   }
 
-  async *pages(options: CallOptions) {
+  async *pages(options: CallOptions): AsyncGenerator<ComparedPage> {
     for await (const rows of this.file.pages(options)) {
-      const names = rows.flatMap(({ key, from }) => (from === undefined ? [key] : [key, from]));
-      const current = new Map<string, KeyValue | undefined>();
-      const keys = names.map(name => ({ name, key: keyOf(name) }));
-      for await (const [{ name }, state] of withCurrentStates(this.cluster.store, keys, options)) {
-        current.set(name, state);
+      yield* this.compareRows(rows, options);
+    }
+  }
+
+  /** A short row can stand for a large value, so the values that are read can end a page too. */
+  private async *compareRows(rows: readonly SavedRow[], options: CallOptions): AsyncGenerator<ComparedPage> {
+    const reads = rows.flatMap(row =>
+      presentItems([row.from !== undefined && { key: keyOf(row.from), row: undefined }, { key: keyOf(row.key), row }]),
+    );
+    let page: ComparedPage = { changes: [], stale: [], done: 0 };
+    let bytes = 0;
+    let source: KeyValue | undefined;
+    let lastGroup: number | undefined;
+    for await (const [{ row }, state] of withCurrentStates(this.cluster.store, reads, options)) {
+      bytes += state?.value.length ?? 0;
+      if (!row) {
+        source = state;
+        continue;
       }
-      const page = { changes: [] as PlannedChange[], stale: [] as Uint8Array[], done: 0 };
-      for (const row of rows) {
-        await yieldIfDue();
-        const state = current.get(row.key);
-        const verdict =
-          row.from === undefined
-            ? await this.judgeWrite(row, state, options)
-            : await this.judgeMove(row, current.get(row.from), state, options);
-        if (verdict === 'done') {
-          page.done++;
-        } else if (verdict === 'stale') {
-          page.stale.push(keyOf(row.from === undefined || state ? row.key : row.from));
-        } else {
-          page.changes.push(verdict);
-          if (row.group !== undefined) {
-            this.groups.set(verdict, row.group);
-          }
+      if (bytes > maxPageBytes && (row.group === undefined || row.group !== lastGroup)) {
+        yield page;
+        page = { changes: [], stale: [], done: 0 };
+        bytes = 0;
+      }
+      lastGroup = row.group;
+      await yieldIfDue();
+      const verdict =
+        row.from === undefined
+          ? await this.judgeWrite(row, state, options)
+          : await this.judgeMove(row, source, state, options);
+      if (verdict === 'done') {
+        page.done++;
+      } else if (verdict === 'stale') {
+        page.stale.push(keyOf(row.from === undefined || state ? row.key : row.from));
+      } else {
+        page.changes.push(verdict);
+        if (row.group !== undefined) {
+          this.groups.set(verdict, row.group);
         }
       }
-      yield page;
     }
+    yield page;
   }
 
   private async judgeMove(

@@ -34,6 +34,8 @@ export interface KeyPlan extends Pick<ChangePlan, 'groupOf' | 'stopsAtConflict'>
   readonly isAtomic?: boolean;
   /** True for a single key whose question says all that its row would. */
   readonly isInQuestion?: boolean;
+  /** True if the former states in its rows are no guards, because the change reads them again when it writes. */
+  readonly findsConflictsLater?: boolean;
   /** Why writing its rows would not have the same effect, so that it can be neither saved nor made atomic. */
   readonly inexactReason?: string | undefined;
 }

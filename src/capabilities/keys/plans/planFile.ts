@@ -131,7 +131,7 @@ export class PlanFile {
   }
 }
 
-const rowsOfPage = 1000;
+const rowsOfPage = 10_000;
 const charactersOfPage = 8 * 1024 * 1024;
 
 /** Yields at least one page. */

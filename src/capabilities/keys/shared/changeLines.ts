@@ -1,9 +1,12 @@
 /** Lines that the questions of several changes share. */
 
 import * as l10n from '@vscode/l10n';
+import { bytesFromText, concatBytes, emptyBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { type ConnectionConfiguration, placeOf } from '#core/connections/connectionConfiguration';
+import { delimiterAtEnd, delimitersFrom } from '#core/keyspace/delimiters';
 import { keyText } from '#core/keyspace/keyText';
+import type { PrefixMapping } from '#core/keyspace/prefixMapping';
 import type { FieldChange } from '#core/kubernetes/fieldChange';
 import { isCompanion } from '#core/kubernetes/fieldChanges';
 import { describeRegistryKey, type EtcdPrefixes, type ObjectClass, registryOfKey } from '#core/kubernetes/registryPath';
@@ -167,5 +170,25 @@ export function plaintextRefusal(key: Uint8Array): string {
     'Nothing was written: {0} would be plaintext, but its resource is encrypted at rest. To encrypt it, {1}.',
     quoted(key),
     giveKeysText(),
+  );
+}
+
+/** Warns if only one of two prefixes ends with the delimiter: from `/staging/` to `/prod`, `a` becomes `/proda`. */
+export function unevenPrefixLine(
+  { from, to }: PrefixMapping,
+  { delimiter = '/' }: ConnectionConfiguration,
+): string | undefined {
+  const ofSource = delimiterAtEnd(from, delimitersFrom(delimiter));
+  const ofTarget = delimiterAtEnd(to, delimitersFrom(delimiter));
+  const only = ofSource ?? ofTarget;
+  if (!only || (ofSource && ofTarget) || from.length === 0 || to.length === 0) {
+    return undefined;
+  }
+  const rest = concatBytes(ofTarget ?? emptyBytes, bytesFromText('name'));
+  return l10n.t(
+    '⚠ Only one of the prefixes ends with {0}, so {1} would become {2}.',
+    quoted(only),
+    quoted(concatBytes(from, rest)),
+    quoted(concatBytes(to, rest)),
   );
 }

@@ -302,7 +302,7 @@ async function deleteAtOnce(
     sentence: l10n.t('Deleted {0}.', selection),
     summary: l10n.t('Deleted {0} (revision {1})', selection, String(revision)),
     logLine: `Deleted ${deleted} keys below ${keyText(prefix)} on ${configuration.id}, revision ${revision}`,
-    undo: writeOf(applied, undo.range) ?? { ...undo, revision },
+    undo: writeOf(applied, undo.range) ?? { ...undo, revision, deletedCount: deleted },
     revisions: deleted > 0 ? [revision] : [],
   };
 }
@@ -353,7 +353,7 @@ async function deleteObjects(
   const all = selectionText(prefix, changes.length, configuration);
   const isWhole = deleted === changes.length;
   const write = writeOf(changes, undo.range);
-  const fromHistory = write && { ...undo, revision, deletionSpared: sparedKeys(changes) };
+  const fromHistory = write && { ...undo, revision, deletedCount: deleted, deletionSpared: sparedKeys(changes) };
   const done = isWhole ? l10n.t('Deleted {0}.', all) : l10n.t('Deleted {0} of {1}.', numberText(deleted), all);
   return {
     level: isWhole ? 'good' : 'warning',

@@ -1,6 +1,6 @@
 /** The writes of changes, for their review. If a change keeps no values in memory, only those of Kubernetes are read. */
 
-import { bytesFromText, concatBytes, startsWithBytes } from '#core/base/bytes';
+import { bytesFromText, concatBytes, latin1FromBytes, startsWithBytes } from '#core/base/bytes';
 import { batchesOf } from '#core/base/collections';
 import type { KeyValue } from '#core/base/keyValue';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
@@ -51,20 +51,23 @@ async function* readObjects(
  * Encrypted values that are already stored are included, because they show that the source has the cluster's keys.
  * @param different All desired keys that differ from the stored ones.
  */
-export function writesOfPlan(
+export function* writesOfPlan(
   desired: readonly DesiredKey[],
   different: readonly PlannedChange[],
   written: readonly PlannedChange[],
-): readonly CheckedWrite[] {
-  const isEncrypted = ({ value }: DesiredKey) => value !== undefined && isEncryptedAtRest(value);
-  const changed = new Set(different.filter(isEncrypted).map(({ key }) => keyText(key)));
-  const stored = desired.filter(each => isEncrypted(each) && !changed.has(keyText(each.key)));
+): Generator<CheckedWrite> {
   const isDefinition = ({ key }: PlannedChange) => keyText(key).includes('/customresourcedefinitions/');
-  return [
-    ...written.filter(isDefinition),
-    ...written.filter(change => !isDefinition(change)),
-    ...stored.map(({ key, value }) => ({ key, value, before: value && { value } })),
-  ];
+  yield* written.filter(isDefinition);
+  yield* written.filter(change => !isDefinition(change));
+  if (different.length === desired.length) {
+    return;
+  }
+  const changed = new Set(different.map(({ key }) => latin1FromBytes(key)));
+  for (const { key, value } of desired.filter(each => !changed.has(latin1FromBytes(each.key)))) {
+    if (value && isEncryptedAtRest(value)) {
+      yield { key, value, before: { value } };
+    }
+  }
 }
 
 export async function* writesOfMove(

@@ -1,3 +1,4 @@
+import { equalBytes, latin1FromBytes } from '#core/base/bytes';
 import { yieldIfDue } from '#core/base/eventLoop';
 import { prefixRange } from '#core/base/keyRange';
 import type { CallOptions, KeyValue } from '#core/base/keyValue';
@@ -12,11 +13,15 @@ import type { KeyGroup, SkippedValues, SkipReason } from './skippedValues';
 
 /** The maximum number of keys to remember: about 3 MB. */
 const maxKeys = 20_000;
+/** The maximum size of the values to remember, in bytes. */
+const maxRememberedBytes = 16 * 1024 * 1024;
 
 export interface PlannedReplacements extends RewriteRequest {
   /** The size of all values before and after, in bytes. */
   readonly bytes: number;
   readonly kept: SkippedValues;
+  /** Returns the new value for one of the first values that were read, so that it is worked out only once. */
+  recall(keyValue: Pick<KeyValue, 'key' | 'value'>): Uint8Array | undefined;
 }
 
 export interface ReplacementRequest {
@@ -39,8 +44,8 @@ export interface PlanOptions extends CallOptions {
 const maxNamed = 3;
 
 /**
- * Finds out what changes if a text is replaced in values. Keeps none of the values, so that any number of them can be
- * planned.
+ * Finds out what changes if a text is replaced in values. Keeps only the first values, so that any number of them
+ * can be planned.
  * @throws {EtcdscopeError} `search.badPattern`, and whatever the reader throws.
  */
 export async function planReplacements(
@@ -57,6 +62,7 @@ export async function planReplacements(
   const options = { revision, sharesMemory: true, signal };
   const keys: Pick<KeyValue, 'key' | 'modRevision'>[] = [];
   const kept = new Map<SkipReason | 'denied', KeyGroup>();
+  const remembered = new Map<string, { readonly before: Uint8Array; readonly after: Uint8Array }>();
   let read = 0;
   let count = 0;
   let bytes = 0;
@@ -79,6 +85,9 @@ export async function planReplacements(
     }
     if (keys.length < maxKeys) {
       keys.push({ key, modRevision: keyValue.modRevision });
+      if (bytes <= maxRememberedBytes) {
+        remembered.set(latin1FromBytes(key), { before: new Uint8Array(keyValue.value), after: result.value });
+      }
     }
   };
   for await (const page of prefix ? keyPagesBelow(reader, prefix, options) : readKeyPages(reader, wanted, options)) {
@@ -94,7 +103,11 @@ export async function planReplacements(
     read += page.length;
     onProgress?.(read);
   }
-  return { count, bytes, kept, keys, revision, ...(prefix && { prefix }) };
+  const recall: PlannedReplacements['recall'] = ({ key, value }) => {
+    const known = remembered.get(latin1FromBytes(key));
+    return known && equalBytes(known.before, value) ? known.after : undefined;
+  };
+  return { count, bytes, kept, recall, keys, revision, ...(prefix && { prefix }) };
 }
 
 /**

@@ -18,6 +18,14 @@ export interface GuardedResult {
   readonly conflicts: readonly Pick<KeyValue, 'key' | 'modRevision'>[];
 }
 
+export interface TogetherOptions extends CallOptions {
+  /**
+   * True if the member has answered another write of the same change a moment ago. The three round trips that
+   * check the history of the cluster are then left out. A new connection is still checked.
+   */
+  readonly followsWrite?: boolean;
+}
+
 /** The maximum number of revisions in which to look for a key that was created and deleted again. */
 const maxRevisions = 12_800n;
 
@@ -40,17 +48,18 @@ export class GuardedWrites {
    */
   async write(
     writes: readonly GuardedWrite[],
-    { isReported = false, ...options }: CallOptions & Pick<LostWrite, 'isReported'>,
+    { isReported = false, followsWrite = false, ...options }: TogetherOptions & Pick<LostWrite, 'isReported'>,
   ): Promise<GuardedResult> {
     const since = latestOf(this.history.known?.revision ?? 0n, ...writes.map(write => write.expectedModRevision));
     const find = async (reading: CallOptions = {}) => {
       const revision = await this.revisionOf(writes, since, reading);
       return revision === undefined ? undefined : { revision, conflicts: [] };
     };
+    let sends = 0;
     try {
       return await sendOnce<GuardedResult>(
         {
-          send: () => this.send(writes, options),
+          send: () => this.send(writes, options, followsWrite && sends++ === 0),
           find: () => find(options),
           isDone: ({ revision }) => revision !== undefined,
           // New keys can be deleted at once, as locks or items of a queue are, and would then be created again. With an
@@ -71,11 +80,15 @@ export class GuardedWrites {
    * Compares the values in the same transaction. If that exceeds etcd's limit of bytes or of comparisons,
    * reads them, and checks the history of the cluster right before the write.
    */
-  private async send(writes: readonly GuardedWrite[], options: CallOptions): Promise<GuardedResult> {
+  private async send(
+    writes: readonly GuardedWrite[],
+    options: CallOptions,
+    followsWrite: boolean,
+  ): Promise<GuardedResult> {
     const known = writes.filter(({ expectedValue }) => expectedValue !== undefined);
     try {
       // Without a value to compare, only the history can show that the cluster was replaced.
-      return await this.attempt(writes, { ...options, isCritical: known.length < writes.length });
+      return await this.attempt(writes, { ...options, isCritical: known.length < writes.length && !followsWrite });
     } catch (error) {
       if (known.length === 0 || !hasCode(error, 'request.tooLarge')) {
         throw error;

@@ -42,7 +42,10 @@ export class OperationLimit {
   async find(wanted: number, probe: (operations: number) => Promise<unknown>): Promise<number> {
     let accepted = 0;
     let refused = wanted + 1;
-    for (let tried = wanted; refused - accepted > 1; tried = Math.floor((accepted + refused) / 2)) {
+    while (refused - accepted > 1) {
+      // Most clusters have the default, which two small transactions prove.
+      const likely = [Math.min(wanted, maxOperations + 1), maxOperations, wanted];
+      const tried = likely.find(each => each > accepted && each < refused) ?? Math.floor((accepted + refused) / 2);
       try {
         await probe(tried);
         accepted = tried;

@@ -4,6 +4,7 @@
  */
 
 import { emptyBytes } from '../../base/bytes';
+import { mapAtOnce } from '../../base/concurrency';
 import { EtcdscopeError } from '../../base/errors';
 import type { KeyPermission } from '../../keyspace/readableKeyspace';
 import { decoderOf, encoded, field, listField, type Method, readBytesToKeep, writeText } from './wire';
@@ -53,6 +54,8 @@ export const roleGetMethod: Method<string, readonly KeyPermission[]> = {
   decode: bytes => decodeRole(bytes).permissions,
 };
 
+const rolesAtOnce = 16;
+
 /**
  * Reads the permissions of a user.
  * @throws whatever `call` throws; EtcdscopeError `message.notAskedFor` for more permissions than a user can need.
@@ -65,14 +68,16 @@ export async function readUserPermissions(
   if (roles.includes(rootRole)) {
     return { user, isRoot: true, permissions: [] };
   }
-  const permissions: KeyPermission[] = [];
-  for (const role of roles) {
-    permissions.push(...(await call(roleGetMethod, role)));
-    if (permissions.length > maxPermissions) {
+  let count = 0;
+  const ofRoles = await mapAtOnce(roles, rolesAtOnce, async role => {
+    const permissions = await call(roleGetMethod, role);
+    count += permissions.length;
+    if (count > maxPermissions) {
       throw new EtcdscopeError('message.notAskedFor', { maxItems: maxPermissions });
     }
-  }
-  return { user, isRoot: false, permissions };
+    return permissions;
+  });
+  return { user, isRoot: false, permissions: ofRoles.flat() };
 }
 
 function encodeName(name: string): Uint8Array {

@@ -10,6 +10,7 @@ import type { CallOptions, KeyValue } from '../../base/keyValue';
 import type { EtcdStore } from '../../etcd/etcdStore';
 import { type AppliedChange, applyChanges, type ChangeReport, type LeftKeys, type LeftReason } from '../applyChanges';
 import type { PlannedChange } from '../changePlan';
+import { WriteWindow } from '../writeWindow';
 
 export interface PagesReport {
   /** `stopped`: an error has ended it, and `reason` says which. What was written before stays written. */
@@ -53,6 +54,7 @@ export interface PageChanges {
 export async function changePages(store: EtcdStore, changes: PageChanges, options: PagesOptions): Promise<PagesReport> {
   const { pages, isUnordered = false, maxRounds } = changes;
   const totals: Totals = { changed: 0, revisions: new Set(), unknown: [] };
+  const window = new WriteWindow();
   for (let number = 1; ; number++) {
     const round = new Round(changes, totals);
     try {
@@ -62,7 +64,7 @@ export async function changePages(store: EtcdStore, changes: PageChanges, option
         const applied = await applyChanges(
           store,
           { unchanged: 0, changes: planned.map(({ change }) => change), isUnordered },
-          { ...options, onProgress: decided => options.onProgress?.(done + decided) },
+          { ...options, window, onProgress: decided => options.onProgress?.(done + decided) },
         );
         round.recordOutcomes(planned, applied.changes);
         if (applied.outcome !== 'done') {
