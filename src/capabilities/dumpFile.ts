@@ -1,11 +1,13 @@
 /** Reads the text files of keys that `import` and `diff` take. */
+
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '#core/base/collections';
 import { EtcdscopeError, isEtcdscopeError } from '#core/base/errors';
-import { fullPath, readFileStart, readRegularFile, withFilePurpose } from '#core/base/regularFile';
-import { decodeTextFile, isUtf16 } from '#core/base/textFile';
-import { type DumpOptions, dumpFormats, type KeyDump, maxDumpBytes } from '#core/inspection/keyDump';
+import { fullPath, readFileStart, streamRegularFile } from '#core/base/regularFile';
+import { isUtf16 } from '#core/base/textFile';
+import { type DumpOptions, dumpFormats, type KeyDump } from '#core/inspection/keyDump';
+import type { DumpStream } from '#core/inspection/parseDump';
 import { fileFormatOf } from '#core/snapshot/fileFormat';
 import { field, inTerminal } from './capability';
 import { isPlanFile } from './fileKinds';
@@ -31,30 +33,29 @@ export async function readDumpFile(path: string, options: DumpOptions = {}): Pro
   if ((await stat(fullPath(path)).catch(() => undefined))?.isDirectory()) {
     throw new EtcdscopeError('dump.unsupported', { path, format: 'folder' });
   }
-  const { checkDumpStart, dumpStartBytes } = await loadParser();
-  const { start, size } = await readFileStart(path, dumpStartBytes);
-  try {
-    checkDumpStart(decodeTextFile(start, { isLossy: true }), isUtf16(start) ? size / 2 : size, options.format);
-  } catch (error) {
-    throw describeFile(error, start, path);
-  }
-  return readDump(await withFilePurpose('keys', readRegularFile(path, maxDumpBytes)), path, options);
+  const { start, size } = await readFileStart(path, (await loadParser()).dumpStartBytes);
+  return readDump({ start, size, chunks: streamRegularFile(path) }, path, options);
 }
 
 /**
  * @param path For errors. Undefined for the standard input.
  * @throws EtcdscopeError as `parseDump` does, with the fact `path`.
  */
-export async function readDump(bytes: Buffer, path: string | undefined, options: DumpOptions): Promise<DumpFile> {
+export async function readDump(
+  file: Buffer | DumpStream,
+  path: string | undefined,
+  options: DumpOptions,
+): Promise<DumpFile> {
   const { parseDump } = await loadParser();
-  const dump = await parseDump(bytes, options).catch((error: unknown) => {
-    throw describeFile(error, bytes, path);
+  const start = 'chunks' in file ? file.start : file;
+  const dump = await parseDump(file, options).catch((error: unknown) => {
+    throw describeFile(error, start, path);
   });
   const warnings = presentItems([
     dump.isIncomplete && l10n.t('This file is incomplete: it says that it lacks keys.'),
     // Windows PowerShell decodes the output of a program with the code page of the console.
-    isUtf16(bytes) &&
-      /\P{ASCII}/u.test(decodeTextFile(bytes) ?? '') &&
+    isUtf16(start) &&
+      dump.isAscii === false &&
       l10n.t(
         'This file is in UTF-16. If Windows PowerShell wrote it with >, characters that are not ASCII can be wrong. Check them first.',
       ),
@@ -67,7 +68,7 @@ const loadParser = () => import('#core/inspection/parseDump');
 
 /** Adds the path to an error of the parser, and the format of a file that is not text. */
 function describeFile(error: unknown, start: Uint8Array, path: string | undefined): unknown {
-  if (!isEtcdscopeError(error)) {
+  if (!isEtcdscopeError(error) || error.code === 'file.unwritable') {
     return error;
   }
   if (isPlanFile(start)) {

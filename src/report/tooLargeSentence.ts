@@ -10,7 +10,7 @@ export function tooLargeSentence(name: string, maxBytes: number, purpose?: strin
   const refusal = l10n.t('{0} is too large: the limit is {1}.', name, bytesText(maxBytes));
   switch (purpose) {
     case 'keys':
-      return `${refusal} ${describeSplitting()}`;
+      return `${refusal} ${l10n.t('Only a file in the JSON Lines of an export can be larger, and not in a pipe.')}`;
     case 'listOfKeys':
       return `${refusal} ${l10n.t('Split the list, and run the command for each part.')}`;
     case 'value':
@@ -25,12 +25,5 @@ export function tooManyFilesSentence(name: string, maxFiles: number): string {
     '{0} has more than {1} files, which is the limit. Name a folder inside it.',
     name,
     numberText(maxFiles),
-  );
-}
-
-/** Returns how to import a file of keys that is too large. */
-export function describeSplitting(): string {
-  return l10n.t(
-    'Export smaller prefixes, or split JSON Lines between lines, for example with split -C 100m, and import each part with --partial.',
   );
 }

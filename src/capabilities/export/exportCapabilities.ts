@@ -4,7 +4,7 @@ import { type KeyRange, prefixRange } from '#core/base/keyRange';
 import type { ShapeType } from '#core/base/shape';
 import { type ExportFormat, type ExportOptions, exportKeys } from '#core/inspection/exportKeys';
 import type { InspectionProgress } from '#core/inspection/inspect';
-import { type ExportGap, maxDumpBytes } from '#core/inspection/keyDump';
+import type { ExportGap } from '#core/inspection/keyDump';
 import { countKeys } from '#core/keyspace/countKeys';
 import { commonDirectory, delimitersFrom } from '#core/keyspace/delimiters';
 import type { HeldStates } from '#core/keyspace/heldStates';
@@ -17,8 +17,7 @@ import { isCompressedObject } from '#core/values/compressedStorage';
 import { decodeValue } from '#core/values/decodeValue';
 import { listUnnamedFields } from '#core/values/unnamedFields';
 import { noKeysText, prefixFromInput } from '#report/keyInput';
-import { bytesText, keysText, numberText } from '#report/messageText';
-import { describeSplitting } from '#report/tooLargeSentence';
+import { keysText, numberText } from '#report/messageText';
 import { type Capability, field, inputOf, jsonFormat, type RunContext, readOptions } from '../capability';
 import { atField, namedReader, readerAt } from '../keyContent';
 import { findLeaseTimes } from '../knownLeases';
@@ -101,19 +100,7 @@ class Export {
       this.report(format);
       return this.context.completeness?.sentences ?? [];
     };
-    let bytes = 0;
-    for await (const chunk of exportKeys(reader, format, { ...this.options, wholePrefix, describeGaps })) {
-      bytes += chunk.length;
-      yield chunk;
-    }
-    if (format === 'jsonLines' && bytes > maxDumpBytes) {
-      const limit = l10n.t(
-        'This export has {0}, but an import reads at most {1} at once.',
-        bytesText(bytes),
-        bytesText(maxDumpBytes),
-      );
-      this.context.warn?.(`${limit} ${describeSplitting()}`);
-    }
+    yield* exportKeys(reader, format, { ...this.options, wholePrefix, describeGaps });
   }
 
   private get options(): ExportOptions {

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { latin1FromBytes } from '#core/base/bytes';
 import { presentItems } from '#core/base/collections';
 import { formatLeaseId } from '#core/base/keyValue';
+import { keepValue } from '#core/base/valueFile';
 import type { MessageTypeOf } from '#core/formats/messageType';
 import { keyText } from '#core/keyspace/keyText';
 import { isLockHeldByOther } from '#core/keyspace/locks';
@@ -81,7 +82,7 @@ export async function keyWrites(
   const all = await planChanges(store, desired, { signal });
   const replaced = newLeases && (await findReplacedLeases(store, all.changes, newLeases, { signal }));
   if (replaced?.size) {
-    const continued = desired.map(each => ({ ...each, lease: replaced.get(each.lease ?? 0n) ?? each.lease }));
+    const continued = desired.map(each => keepValue({ ...each, lease: replaced.get(each.lease ?? 0n) ?? each.lease }));
     const note = l10n.t(
       'Leases that an earlier import seems to have granted, and that are used again: {0}.',
       firstNames([...replaced.values()], 3, formatLeaseId),
@@ -101,7 +102,10 @@ function narrowWrites({ desired, all }: ComparedWrites, part: ChosenPart): Compa
   const chosen = desired.flatMap(each => {
     const name = latin1FromBytes(each.key);
     const value = part.values.get(name);
-    return part.omitted.has(name) ? [] : { ...each, ...(value && { value, lease: undefined }) };
+    if (part.omitted.has(name)) {
+      return [];
+    }
+    return value ? { ...each, value, lease: undefined } : each;
   });
   return { desired: chosen, all: { ...all, changes: chosenChanges(all.changes, part) } };
 }
@@ -116,8 +120,9 @@ async function comparedWrites(
   const { secrets, origin = 'copied' } = options;
   const { configuration, store } = cluster;
   const { desired, all } = compared;
-  const formerLeases = new Map(desired.map(({ key, lease }) => [keyText(key), lease]));
-  const isHeld = ({ key, before }: PlannedChange) => isLockHeldByOther(before, formerLeases.get(keyText(key)));
+  const formerLeases = new Map(desired.filter(({ lease }) => lease).map(({ key, lease }) => [keyText(key), lease]));
+  const isHeld = ({ key, before }: PlannedChange) =>
+    Boolean(before?.lease) && isLockHeldByOther(before, formerLeases.get(keyText(key)));
   const held = all.changes.filter(isHeld).map(({ key }) => key);
   const omitsHeld = held.length > 0 && !overwriteLeased;
   const withSecrets = await findOverwrittenSecrets(cluster, secrets ? all.changes : []);

@@ -100,6 +100,22 @@ export async function readRegularFile(path: string, maxBytes: number): Promise<B
   });
 }
 
+/** Yields the content of a regular file in parts. @throws EtcdscopeError as {@link openRegularFile}. */
+export async function* streamRegularFile(path: string): AsyncGenerator<Buffer, void> {
+  const { handle } = await openRegularFile(path);
+  try {
+    for (;;) {
+      const { buffer, bytesRead } = await naming(path, () => handle.read(Buffer.allocUnsafe(256 * 1024)));
+      if (bytesRead === 0) {
+        return;
+      }
+      yield buffer.subarray(0, bytesRead);
+    }
+  } finally {
+    await handle.close();
+  }
+}
+
 /**
  * Returns the first bytes of a regular file, and the size of the whole file.
  * @throws EtcdscopeError as {@link openRegularFile}.

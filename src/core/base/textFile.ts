@@ -26,6 +26,28 @@ export function decodeTextFile(bytes: Uint8Array, { isLossy }: TextOptions = {})
   }
 }
 
+/**
+ * As {@link decodeTextFile}, in parts. Yields undefined for a part that is not text.
+ * @param start The first three bytes of `content`, or more.
+ */
+export async function* decodeTextStream(
+  start: Uint8Array,
+  content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): AsyncGenerator<string | undefined, void> {
+  const decoder = new TextDecoder(getBOMEncoding(start) ?? 'utf-8', { fatal: true });
+  const decode = (chunk?: Uint8Array) => {
+    try {
+      return decoder.decode(chunk, { stream: chunk !== undefined });
+    } catch {
+      return undefined;
+    }
+  };
+  for await (const chunk of content) {
+    yield decode(chunk);
+  }
+  yield decode();
+}
+
 /** @throws EtcdscopeError as {@link readRegularFile}, and with the reason `notText`. */
 export async function readTextFile(path: string, maxBytes: number, options?: TextOptions): Promise<string> {
   return decodeTextFile(await readRegularFile(path, maxBytes), options) ?? refuseAsNotText(path);

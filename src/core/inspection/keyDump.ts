@@ -1,6 +1,7 @@
 /** The keys in a text file: what `parseDump` returns. */
 
 import type { KeyValue } from '../base/keyValue';
+import type { InValueFile } from '../base/valueFile';
 
 /**
  * `jsonl`: the JSON Lines of an export, see `keyRecord`. `etcdctl`: the output of `etcdctl get -w json`, or the entries
@@ -17,13 +18,13 @@ export interface DumpOptions {
   readonly partial?: boolean | undefined;
 }
 
-/** Bytes. All keys of a file are in memory until they are written. */
+/** Bytes of a pipe, or of a file that is no export. All of its text is in memory at once. */
 export const maxDumpBytes = 256 * 1024 * 1024;
 
 /** Bytes. The parser takes about a second for each megabyte, and cannot pause. */
 export const maxYamlBytes = 8 * 1024 * 1024;
 
-export interface DumpedKey extends Pick<KeyValue, 'key' | 'value'> {
+export interface DumpedKey extends Pick<KeyValue, 'key' | 'value'>, InValueFile {
   /** 0n for none. Absent in a map, which cannot say. */
   readonly lease?: bigint;
 }
@@ -38,6 +39,8 @@ export interface KeyDump {
   readonly prefix?: Uint8Array | undefined;
   /** True if the file says that it lacks keys. */
   readonly isIncomplete: boolean;
+  /** False if the text of the file has other characters. */
+  readonly isAscii?: boolean;
   /** True if a program has probably rounded the IDs of its leases: see `looksRounded`. */
   readonly hasRoundedLeases: boolean;
 }

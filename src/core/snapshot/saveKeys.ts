@@ -13,10 +13,13 @@ export async function saveKeys(
   keys: readonly (Pick<KeyValue, 'key' | 'value'> & Partial<Pick<KeyValue, 'lease'>>)[],
 ): Promise<void> {
   const numbers = { createRevision: 1n, modRevision: 1n, version: 1n, isDeletion: false };
-  const records = keys
-    .map(({ key, value, lease = 0n }) => ({ key, value, lease, ...numbers }))
-    .sort((a, b) => compareBytes(a.key, b.key));
-  const content = { records, count: records.length, compactRevision: 0n, buckets: () => new Map() };
+  // The values can be on disk, so each is used only when it is written.
+  function* listRecords() {
+    for (const { key, value, lease = 0n } of keys.toSorted((a, b) => compareBytes(a.key, b.key))) {
+      yield { key, value, lease, ...numbers };
+    }
+  }
+  const content = { records: listRecords(), count: keys.length, compactRevision: 0n, buckets: () => new Map() };
   for (const _share of writeSnapshot(file, content)) {
     await yieldIfDue();
   }

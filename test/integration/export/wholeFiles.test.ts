@@ -218,7 +218,7 @@ describe('an exported file', function () {
   it('is refused by its size, with the limit and a way out', async () => {
     // The files are sparse. If their zero bytes were read, the refusal would be that they are not text.
     for (const [start, mebibytes, refusal] of [
-      ['{"key":"/a","value":"1"}\n', 257, /the limit is 256 MiB.*split.*--partial/],
+      ['{"header":{},"kvs":[', 257, /the limit is 256 MiB.*Only a file in the JSON Lines of an export/],
       ['/a: 1\n', 9, /larger than 8 MiB.*Convert it to JSON/],
     ] as const) {
       await writeFile(path('large'), start.repeat(1000));
@@ -231,15 +231,6 @@ describe('an exported file', function () {
       const { stderr } = await run(...command.split(' '), 'large');
       assert.match(stderr, /large is too large: the limit is [\d.]+ MiB\. \w/, command);
     }
-  });
-
-  it('says so if it is larger than an import reads @slow', async () => {
-    // JSON needs six bytes for each of these.
-    for (let index = 0; index < 44; index++) {
-      await put(`/large/${index}`, new Uint8Array(1024 * 1024).fill(1));
-    }
-    const { code, stderr } = await run('export', '/large/', '--out', 'large.jsonl');
-    assert.match(`${code} ${stderr}`, /^0 This export has 264 MiB, but an import reads at most 256 MiB.*--partial/);
   });
 });
 

@@ -5,14 +5,27 @@ import { isEtcdscopeError } from '#core/base/errors';
 import { formatLeaseId } from '#core/base/keyValue';
 import { listLeaseIds } from '#core/base/leaseId';
 import type { DumpFormat } from '#core/inspection/keyDump';
-import { parseDump } from '#core/inspection/parseDump';
+import { type DumpStream, parseDump } from '#core/inspection/parseDump';
 import { keyRecord } from '#core/keyspace/keyRecord';
 import { fileFormatOf } from '#core/snapshot/fileFormat';
 
 /** Returns the format and the keys, or the code and the facts of the error. */
 async function read(text: string, stated?: DumpFormat): Promise<string> {
+  const bytes = bytesFromText(text);
+  const whole = await readFile(bytes, stated);
+  // A large file arrives in parts, which can end anywhere.
+  for (const length of bytes.length < 2000 ? [1, 7] : []) {
+    const chunks = Array.from({ length: Math.ceil(bytes.length / length) }, (_, index) =>
+      bytes.subarray(index * length, (index + 1) * length),
+    );
+    assert.equal(await readFile({ start: bytes, size: bytes.length, chunks }, stated), whole, `in parts of ${length}`);
+  }
+  return whole;
+}
+
+async function readFile(file: Uint8Array | DumpStream, stated: DumpFormat | undefined): Promise<string> {
   try {
-    const { format, keys, isIncomplete, hasRoundedLeases } = await parseDump(bytesFromText(text), { format: stated });
+    const { format, keys, isIncomplete, hasRoundedLeases } = await parseDump(file, { format: stated });
     const entries = keys.map(
       ({ key, value, lease }) => `${latin1FromBytes(key)}=${latin1FromBytes(value)}${lease ? `@${lease}` : ''}`,
     );

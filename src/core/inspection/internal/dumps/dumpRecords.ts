@@ -1,6 +1,8 @@
 /** Reads objects that each have one key: those of an export, and those of etcdctl. */
+
 import { emptyBytes } from '../../../base/bytes';
 import { looksRounded, maxLeaseSeconds, parseDecimalLeaseId, parseHexLeaseId } from '../../../base/leaseId';
+import type { ValueFile } from '../../../base/valueFile';
 import { decodeBase64 } from '../../../keyspace/keyRecord';
 import type { KeyDump } from '../../keyDump';
 import { createLineError, DumpedKeys, type DumpProblem, encodeText } from './dumpedKeys';
@@ -46,15 +48,28 @@ export function toRecord({ line, fields }: DumpObject): DumpRecord {
   return record;
 }
 
-/** @throws EtcdscopeError `dump.invalid`. */
-export function readRecords(
-  records: readonly DumpRecord[],
-  format: 'jsonl' | 'etcdctl',
-): Omit<KeyDump, 'format' | 'isIncomplete'> {
-  const dumped = new DumpedKeys(format);
-  const timesToLive = new Map<bigint, number>();
-  const decimalLeases = new Set<bigint>();
-  for (const record of records) {
+/** Collects the keys of the records of a file. */
+export class RecordKeys {
+  private readonly dumped: DumpedKeys;
+  private readonly timesToLive = new Map<bigint, number>();
+  private readonly decimalLeases = new Set<bigint>();
+
+  constructor(
+    readonly format: 'jsonl' | 'etcdctl',
+    private readonly valueFile: ValueFile | undefined,
+  ) {
+    this.dumped = new DumpedKeys(format);
+  }
+
+  get content(): Omit<KeyDump, 'isIncomplete'> {
+    const { format, dumped, timesToLive, decimalLeases } = this;
+    const hasRoundedLeases = decimalLeases.size > 0 && [...decimalLeases].every(looksRounded);
+    return { format, keys: dumped.keys, timesToLive, hasRoundedLeases };
+  }
+
+  /** @throws EtcdscopeError `dump.invalid`, `file.unwritable`. */
+  add(record: DumpRecord): void {
+    const { format, valueFile } = this;
     const refuse = (reason: DumpProblem): never => {
       throw createLineError(format, record.line, reason);
     };
@@ -69,19 +84,17 @@ export function readRecords(
     const isDecimal = format === 'etcdctl' || record.lease?.kind === 'literal';
     const lease = readLease(record.lease, isDecimal) ?? refuse('lease');
     if (lease !== 0n && isDecimal) {
-      decimalLeases.add(lease);
+      this.decimalLeases.add(lease);
     }
     if (record.ttl) {
       const seconds = Number(record.ttl.text);
       if (lease === 0n || !/^\d+$/.test(record.ttl.text) || seconds > maxLeaseSeconds) {
         refuse('lease');
       }
-      timesToLive.set(lease, Math.max(1, seconds));
+      this.timesToLive.set(lease, Math.max(1, seconds));
     }
-    dumped.add({ key, value, lease }, record.line);
+    this.dumped.add(valueFile ? valueFile.keep({ key, value, lease, valueFile }) : { key, value, lease }, record.line);
   }
-  const hasRoundedLeases = decimalLeases.size > 0 && [...decimalLeases].every(looksRounded);
-  return { keys: dumped.keys, timesToLive, hasRoundedLeases };
 }
 
 /** jq writes null for a field that etcdctl has omitted. */

@@ -2,69 +2,120 @@
 
 import { EtcdscopeError } from '../../../base/errors';
 import { yieldIfDue } from '../../../base/eventLoop';
+import type { ValueFile } from '../../../base/valueFile';
 import { canBeEncoded, decodeBase64, looksLikePath } from '../../../keyspace/keyRecord';
 import type { DumpFormat, DumpOptions, KeyDump } from '../../keyDump';
 import { createLineError } from './dumpedKeys';
-import { type DumpRecord, readRecords, toRecord } from './dumpRecords';
+import { type DumpRecord, RecordKeys, toRecord } from './dumpRecords';
 import { FoundMarks } from './exportMarks';
 import { type DumpObject, JsonObjects } from './jsonObjects';
+import { jsonParts, refuseLongText } from './jsonParts';
 import { readMap } from './mapDump';
 
-interface JsonContent {
-  readonly records: readonly DumpRecord[];
-  /** The object of the only record, if that is the whole text. */
-  readonly only: DumpObject | undefined;
+/** What has been read of a text so far. */
+class JsonContent {
+  /** Those whose keys were not taken yet. */
+  readonly records: DumpRecord[] = [];
+  readonly marks = new FoundMarks();
   /** True if the records are in a response of etcdctl. */
-  readonly isResponse: boolean;
-  readonly isIncomplete: boolean;
-  readonly marks: FoundMarks;
+  isResponse = false;
+  isIncomplete = false;
+  /** The first part of the text. */
+  start = '';
+  private first: DumpObject | undefined;
+  private objects = 0;
+  private line = 1;
+
+  /** The object of the only record, if that is the whole text. */
+  get only(): DumpObject | undefined {
+    return this.objects === 1 && this.records.length === 1 && !this.first?.isInList ? this.first : undefined;
+  }
+
+  async add(part: string): Promise<void> {
+    const objects = new JsonObjects(part, this.line);
+    this.start ||= part;
+    for (const object of objects.read()) {
+      this.first ??= object;
+      if (++this.objects % 100 === 0) {
+        await yieldIfDue();
+      }
+      if (isEtcdctlResponse(object)) {
+        this.isResponse = true;
+        this.isIncomplete ||= object.fields.some(({ name, text }) => name === 'more' && text === 'true');
+      } else if (isIncompleteMark(object)) {
+        this.isIncomplete = true;
+      } else {
+        this.records.push(toRecord(object));
+        this.marks.add(object);
+      }
+    }
+    this.line = objects.line;
+  }
 }
 
-/** @throws EtcdscopeError `dump.invalid`, `dump.ambiguous`, `dump.partial`. */
-export async function parseJsonDump(text: string, { format: stated, partial }: DumpOptions): Promise<KeyDump> {
-  const content = await readContent(text);
-  const { records, only, isIncomplete, marks } = content;
-  if (stated === undefined) {
-    marks.refuseLaterVersion();
-  }
-  const format = stated ?? recognizeFormat(content, text);
-  if (format !== 'map') {
-    const read = readRecords(records, format);
-    if (!partial) {
-      marks.refusePartial(records.length);
+/**
+ * Reads the keys of an export as they come. Any other text is read to its end before its format is decided.
+ * @throws EtcdscopeError `dump.invalid`, `dump.ambiguous`, `dump.partial`, `file.unreadable`, `file.unwritable`.
+ */
+export async function parseJsonDump(
+  chunks: AsyncIterable<string>,
+  { format: stated, partial }: DumpOptions,
+  valueFile: ValueFile | undefined,
+): Promise<KeyDump> {
+  const content = new JsonContent();
+  const { records, marks } = content;
+  let taken: RecordKeys | undefined;
+  let characters = 0;
+  for await (const part of jsonParts(chunks)) {
+    await content.add(part);
+    if (stated === undefined) {
+      marks.refuseLaterVersion();
     }
-    return { format, isIncomplete: isIncomplete || marks.isIncomplete, prefix: marks.findPrefix(read.keys), ...read };
-  }
-  if (!only) {
-    throw createLineError('map', records[1]?.line ?? 1, 'severalMaps');
-  }
-  return readMap(only.fields, 'map', stated !== undefined);
-}
-
-async function readContent(text: string): Promise<JsonContent> {
-  const records: DumpRecord[] = [];
-  const marks = new FoundMarks();
-  let first: DumpObject | undefined;
-  let objects = 0;
-  let isResponse = false;
-  let isIncomplete = false;
-  for (const object of new JsonObjects(text).read()) {
-    first ??= object;
-    if (++objects % 100 === 0) {
-      await yieldIfDue();
+    const canTell = !taken && records.length > 1 && characters < maxUndecided;
+    if (canTell && (stated === undefined ? isCertainlyText(content) : stated === 'jsonl')) {
+      taken = new RecordKeys('jsonl', valueFile);
     }
-    if (isEtcdctlResponse(object)) {
-      isResponse = true;
-      isIncomplete ||= object.fields.some(({ name, text }) => name === 'more' && text === 'true');
-    } else if (isIncompleteMark(object)) {
-      isIncomplete = true;
+    if (taken) {
+      if (stated === undefined) {
+        refuseOtherRecords(content, 'jsonl');
+      }
+      takeRecords(records, taken);
     } else {
-      records.push(toRecord(object));
-      marks.add(object);
+      characters += part.length;
+      refuseLongText(characters);
     }
   }
-  const isOnly = objects === 1 && records.length === 1 && !first?.isInList;
-  return { records, only: isOnly ? first : undefined, isResponse, isIncomplete, marks };
+  const format = taken?.format ?? stated ?? recognizeFormat(content);
+  if (format === 'map') {
+    if (!content.only) {
+      throw createLineError('map', records[1]?.line ?? 1, 'severalMaps');
+    }
+    return readMap(content.only.fields, 'map', stated !== undefined);
+  }
+  taken ??= new RecordKeys(format, valueFile);
+  takeRecords(records, taken);
+  const read = taken.content;
+  if (!partial) {
+    marks.refusePartial(read.keys.length);
+  }
+  return { ...read, isIncomplete: content.isIncomplete || marks.isIncomplete, prefix: marks.findPrefix(read.keys) };
+}
+
+/** Characters. The first two records of an export are shorter, also with the largest values. */
+const maxUndecided = 16 * 1024 * 1024;
+
+function takeRecords(records: DumpRecord[], keys: RecordKeys): void {
+  for (const record of records.splice(0)) {
+    keys.add(record);
+  }
+}
+
+/** Returns true if the first records show that the file has the format of an export, whatever follows. */
+function isCertainlyText({ records, isResponse }: JsonContent): boolean {
+  const shown = records.find(({ format }) => format)?.format;
+  const hasTextKey = records.some(({ key }) => key && !decodeBase64(key.text));
+  const isWellFormed = records.every(({ key, hasUnknownField }) => key && !hasUnknownField);
+  return !isResponse && (shown === 'jsonl' || (shown === undefined && hasTextKey && isWellFormed));
 }
 
 function isEtcdctlResponse({ fields, isInList }: DumpObject): boolean {
@@ -82,12 +133,23 @@ function isIncompleteMark({ fields: [field, other] }: DumpObject): boolean {
 
 const createDoubt = (reason: string) => new EtcdscopeError('dump.ambiguous', { reason });
 
-function recognizeFormat({ records, only, isResponse }: JsonContent, text: string): DumpFormat {
+function recognizeFormat(content: JsonContent): DumpFormat {
+  const { records, only, isResponse, start } = content;
   const [first] = records;
-  if (only && first && isMap(first, text)) {
+  if (only && first && isMap(first, start)) {
     return 'map';
   }
   const shown = isResponse ? 'etcdctl' : records.find(({ format }) => format)?.format;
+  refuseOtherRecords(content, shown);
+  if (shown === 'etcdctl') {
+    refuseChangedResponse(records);
+  } else if (shown === undefined && looksEncoded(records)) {
+    throw createDoubt('base64');
+  }
+  return shown ?? 'jsonl';
+}
+
+function refuseOtherRecords({ records, isResponse }: JsonContent, shown: DumpRecord['format']): void {
   for (const { line, key, keyBase64, format = shown, hasUnknownField } of records) {
     if (!key && !keyBase64) {
       throw createLineError(shown ?? 'json', line, 'noKey');
@@ -97,12 +159,6 @@ function recognizeFormat({ records, only, isResponse }: JsonContent, text: strin
       throw createLineError(shown ?? 'json', line, 'unknownField');
     }
   }
-  if (shown === 'etcdctl') {
-    refuseChangedResponse(records);
-  } else if (shown === undefined && looksEncoded(records)) {
-    throw createDoubt('base64');
-  }
-  return shown ?? 'jsonl';
 }
 
 /** Decides about a file of one object, which can be a record, or a map with keys such as `key` and `value`. */

@@ -35,7 +35,11 @@ export class JsonObjects {
   private readonly scanner: JSONScanner;
   private current = 0;
 
-  constructor(text: string) {
+  /** @param firstLine The number of the line with which the text begins. */
+  constructor(
+    text: string,
+    private readonly firstLine = 1,
+  ) {
     this.scanner = createScanner(text, true);
     this.advance();
   }
@@ -54,8 +58,9 @@ export class JsonObjects {
     }
   }
 
-  private get line(): number {
-    return this.scanner.getTokenStartLine() + 1;
+  /** The line of the next token. After {@link read}, that in which the text ends. */
+  get line(): number {
+    return this.scanner.getTokenStartLine() + this.firstLine;
   }
 
   private *readList(): Generator<DumpObject, void> {
