@@ -22,7 +22,8 @@ export { revertCapability } from './revert/revertCapability';
 export { withFirstRows } from './shared/planTables';
 export { putCapability } from './shared/putCapability';
 export { leaseChange, parseTimeToLive } from './shared/timeToLive';
-export { type UndoOutcome, undoChange } from './undoChange';
+export { type UndoChange, type UndoOutcome, undoChange } from './undoChange';
+export { undoPlan } from './undoPlan';
 export {
   binaryValueChange,
   changedKeyText,

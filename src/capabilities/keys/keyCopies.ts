@@ -21,6 +21,7 @@ import type { Source } from '../source';
 import { keyWrites, maxWrittenBytes, type WritingOptions, type WritingTexts } from './keyWrites';
 import type { NewLeaseOptions } from './newLeases';
 import type { ChangedCluster } from './shared/changedCluster';
+import { unevenPrefixLine } from './shared/changeLines';
 import { corruptionLines, isFromOtherCluster } from './shared/changeSource';
 import { applyRules, describeIgnored, unkeptFieldText } from './shared/ignoredParts';
 
@@ -93,7 +94,11 @@ export async function copiedStates(
   }
   const ruled = rules && (await applyRules(cluster, rules, copies, writing));
   const refused = ruled?.refused ?? [];
-  const notes = presentItems([ruled && describeIgnored(rules, ruled.ignored)]);
+  const isOfPrefix = all.some(({ key }) => key.length > mapping.from.length);
+  const notes = presentItems([
+    isOfPrefix && unevenPrefixLine(mapping, cluster.configuration),
+    ruled && describeIgnored(rules, ruled.ignored),
+  ]);
   const from = shortened(source.configuration.name);
   const to = shortened(cluster.configuration.name);
   const hasObjects = copies.some(({ key }) => registryOfKey(key, reader.etcdPrefixes) !== undefined);

@@ -4,8 +4,9 @@ import { keyText } from '#core/keyspace/keyText';
 import { isElectionLock, locksHeldBy } from '#core/keyspace/locks';
 import { quoted } from '#report/keyInput';
 import { type ClusterChange, noChange, questionOf } from '../clusterChange';
-import type { ClusterSource } from '../source';
 import { clientText, type LockClient, readClients } from './lockClients';
+import { singlePlan } from './plans/keyPlan';
+import type { ChangedCluster } from './shared/changedCluster';
 import { connectionLine } from './shared/changeLines';
 
 /**
@@ -13,7 +14,7 @@ import { connectionLine } from './shared/changeLines';
  * released the lock.
  * @throws whatever the cluster throws.
  */
-export async function planLockRelease(cluster: ClusterSource, holding: KeyValue): Promise<ClusterChange> {
+export async function planLockRelease(cluster: ChangedCluster, holding: KeyValue): Promise<ClusterChange> {
   const [lock] = await locksHeldBy(cluster.reader, [holding]);
   const [holder, next] = await readClients(cluster, lock?.keys.slice(0, 2) ?? [], {});
   if (!lock || !holder || holder.isGone) {
@@ -22,8 +23,9 @@ export async function planLockRelease(cluster: ClusterSource, holding: KeyValue)
   const isElection = isElectionLock(lock, holder.keyValue.value);
   const { configuration } = cluster;
   const name = quoted(lock.name);
-  const { key, modRevision } = holder.keyValue;
+  const { key, lease, modRevision } = holder.keyValue;
   return {
+    plan: singlePlan(cluster, { key, lease, before: holder.keyValue }),
     ...questionOf(configuration, {
       question: isElection
         ? l10n.t('End the leadership of {0} in {1}?', clientText(holder), name)

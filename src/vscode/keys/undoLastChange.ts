@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Lines } from '#capabilities/clusterChange';
-import { type UndoOutcome, undoChange } from '#capabilities/keys/index';
+import type { ChangeOutcome, Lines } from '#capabilities/clusterChange';
+import { type UndoChange, type UndoOutcome, undoChange, undoPlan } from '#capabilities/keys/index';
 import type { ClusterSource } from '#capabilities/source';
 import { isObjectKey } from '#capabilities/values/shared/documentFormat';
 import { isRecord, presentItems } from '#core/base/collections';
@@ -18,7 +18,14 @@ import { showInformationMessage, showWarningMessage, withCancellableProgress } f
 import { connectionOfActiveTab } from '../shared/panels/openTabs';
 import type { Services } from '../shared/services';
 import { selectedTarget } from '../shared/targets/commandTarget';
-import { askToApply, type ConfirmedChange, requireGeneration } from '../shared/writes/confirmChange';
+import { reviewAndApply } from '../shared/writes/confirmAndApply';
+import {
+  askInDialog,
+  askToApply,
+  type ConfirmedChange,
+  clusterToChange,
+  requireGeneration,
+} from '../shared/writes/confirmChange';
 import { confirmRemarks } from '../shared/writes/confirmObjection';
 import type { RecentWrite, RecentWrites } from '../shared/writes/recentWrites';
 import { untilSettled } from '../shared/writes/settleWrites';
@@ -29,7 +36,7 @@ import { followKeys } from './followEditors';
  * Undoes the write whose message offered it, or the last one. The latter can be long ago, so the user sees which one it
  * is before anything is written. The key binding of the etcd view passes `focused`: then it is the last one of the
  * connection whose row has the focus.
- * @param options With `isQuiet` if the caller shows a good outcome itself.
+ * @param options See {@link UndoOptions}.
  */
 export async function undoLastChange(
   services: Services,
@@ -69,11 +76,15 @@ export async function undoLastChange(
     { configuration, atRest, states, connect, confirmRemarks: lines => confirmRemarks(configuration, lines) },
     write,
   );
-  const start = isAllSaved(connectionId, places) && (await askToApply(services, change, { skipsDialog: !isLast }));
+  const { isQuiet = false, isReviewed = false } = isRecord(options) ? (options as UndoOptions) : {};
+  const review = l10n.t('Review Changes…');
+  const answer =
+    isAllSaved(connectionId, places) && (await askInDialog(change, { skipsDialog: !isLast, isReviewed }, [review]));
+  const start = answer === change.confirmLabel && (await askToApply(services, change, { isReviewed: true }));
   if (!start) {
     // It can still be undone.
     recentWrites.add(write);
-    return undefined;
+    return answer === review ? reviewUndo(services, write, change) : undefined;
   }
   const outcome = await runUndo(services, write, change.task, start);
   if (outcome.level !== 'good') {
@@ -82,11 +93,41 @@ export async function undoLastChange(
   if (outcome.logLine) {
     log.info(outcome.logLine);
   }
+  if (isReviewed) {
+    return outcome;
+  }
   void services.journal().then(journal => journal.did(connectionId, outcome.sentence));
-  if (outcome.level !== 'good' || !isRecord(options) || options.isQuiet !== true) {
+  if (outcome.level !== 'good' || !isQuiet) {
     await reportUndo(services, write, outcome);
   }
   return outcome;
+}
+
+interface UndoOptions {
+  /** True if the caller shows a good outcome itself. */
+  readonly isQuiet?: boolean;
+  /** True if the page Review Changes has asked. It also records and shows the outcome. */
+  readonly isReviewed?: boolean;
+}
+
+/** Shows the rows of Undo on the page Review Changes. The write can be undone in other ways while the page is open. */
+async function reviewUndo(services: Services, write: RecentWrite, change: UndoChange): Promise<undefined> {
+  const cluster = await clusterToChange(services, write.connectionId);
+  requireGeneration(services.connections, write.connectionId, write.generation);
+  const apply = async (): Promise<ChangeOutcome> => {
+    const outcome = await undoLastChange(services, write, { isReviewed: true });
+    const reason = outcome?.result.reason && errorSentence(outcome.result.reason, services.connections);
+    const sentence = presentItems([outcome?.sentence ?? l10n.t('Nothing was undone.'), reason]).join(' ');
+    return { level: outcome?.level ?? 'warning', sentence, note: outcome?.note };
+  };
+  // Undo itself asks for what must be typed.
+  await reviewAndApply(
+    services,
+    cluster,
+    { ...change, mustType: undefined, plan: undoPlan(cluster, write), apply },
+    {},
+  );
+  return undefined;
 }
 
 /** Connecting shows whether this is still the cluster that was written to. */

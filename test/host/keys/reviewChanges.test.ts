@@ -67,6 +67,18 @@ describe('the page Review Changes', function () {
     assert.deepEqual([await read('/a/to/new'), (await read('/a/to/db'))?.includes('"max": 3')], [undefined, true]);
   });
 
+  it('shows the rows of Undo on request, and undoes the change from there', async () => {
+    await putAll({ '/u/from/a': '{"max":5}', '/u/from/b': 'x', '/u/to/a': '{"max":3}' });
+    assert.match(await (await copy('/u/from/', '/u/to/')).apply(), /^Copied 2 of 2 keys/);
+    await closeEditors();
+    scriptDialogs({ warning: async () => 'Review Changes…' });
+    const page = await openReview(commands.undoLastChange);
+    await page.waitForTexts(['[x] overwrite /u/to/a', '[x] delete /u/to/b']);
+    assert.equal(await read('/u/to/b'), 'x');
+    assert.equal(await page.apply(), 'Undid the change to 2 keys.');
+    assert.deepEqual([await read('/u/to/a'), await read('/u/to/b')], ['{"max":3}', undefined]);
+  });
+
   it('warns again before it overwrites a secret that was just ticked', async () => {
     await putAll({ '/b/from/password': 'one', '/b/to/password': 'two' });
     const page = await copy('/b/from/', '/b/to/');

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { bytesFromText, textFromBytes } from '#core/base/bytes';
+import { bytesFromText, hexFromBytes, textFromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
@@ -156,7 +156,7 @@ describe('changes of many keys', function () {
 
   it('never bring back what somebody else has deleted, if many keys were deleted one by one', async () => {
     const prefix = bytesFromText('/single/');
-    const names = Array.from({ length: 300 }, (_, index) => `/single/${String(index).padStart(3, '0')}`);
+    const names = Array.from({ length: 1000 }, (_, index) => `/single/${String(index).padStart(3, '0')}`);
     await apply(names.map(name => ({ key: bytesFromText(name), value: bytesFromText(name) })));
     const plan = await planDeletion(store, [prefix], { maxKeys: 1000, maxValueBytes: 0 });
     const { revision } = await store.put(bytesFromText('/single/007'), bytesFromText('theirs'));
@@ -167,13 +167,13 @@ describe('changes of many keys', function () {
       onProgress,
     });
     const deleted = outcomes(report).filter(outcome => outcome === 'done').length;
-    assert.ok(report.outcome === 'cancelled' && deleted > 0 && deleted < 299);
+    assert.ok(report.outcome === 'cancelled' && deleted > 0 && deleted < 999);
     await store.delete(bytesFromText('/single/007'));
-    await store.delete(bytesFromText('/single/299'));
+    await store.delete(bytesFromText('/single/999'));
     const spared = sparedKeys(report.changes);
-    assert.equal(spared.names.size, 1);
+    assert.ok(spared.names.has(hexFromBytes(bytesFromText('/single/007'))) && spared.from);
     assert.equal((await undoDeletion(store, prefix, revision + 1n, { spared })).restored, deleted);
-    const missing = new Set(['/single/007', '/single/299']);
+    const missing = new Set(['/single/007', '/single/999']);
     assert.deepEqual(
       [...(await contents('/single/')).keys()],
       names.filter(name => !missing.has(name)),
@@ -307,7 +307,7 @@ describe('changes of many keys', function () {
 
   it('end between two transactions when they are cancelled, and never begin on a read-only connection', async () => {
     const stop = new AbortController();
-    const desired = Array.from({ length: 300 }, (_, index) => ({
+    const desired = Array.from({ length: 1000 }, (_, index) => ({
       key: bytesFromText(`/stop/${index}`),
       value: new Uint8Array(1),
     }));

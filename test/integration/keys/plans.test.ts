@@ -228,6 +228,16 @@ describe('the plan of a change', () => {
     assert.deepEqual([await get('/staging/mode'), await get('/old/mode')], ['', 'on']);
   });
 
+  it('warns if only one of two prefixes ends with a slash', async () => {
+    await put('/staging/mode', 'on');
+    for (const command of ['copy', 'move']) {
+      const plan = async (names: string) => (await run(`${command} ${names} --prefix --dry-run`)).stdout;
+      assert.match(await plan('/staging/ /prod'), /⚠ Only one .* '\/staging\/name' would become '\/prodname'/);
+      assert.match(await plan('/staging /prod/'), /would become '\/prod\/\/name'/);
+      assert.doesNotMatch((await plan('/staging/ /prod/')) + (await plan('/staging /prod')), /Only one/);
+    }
+  });
+
   it('reverts a script, and keeps what a colleague has done since @slow', async () => {
     await putMany({ ...many(20, '{"timeout":3,"uri":"/a"}'), '/gone': 'here', '/text': 'a: 1\nb: 2\nc: 3\nd: 4\n' });
     await run('snapshot save before.db');

@@ -9,13 +9,14 @@ import type { MoveRequest } from '#core/writes/changeJournal';
 import { runWithJournal } from '#core/writes/changeJournal';
 import { moveConflicts } from '#core/writes/moveConflicts';
 import { type CopyRewrite, isMoveRepeatable, type MoveOptions, type MoveReport, moveKeys } from '#core/writes/moveKeys';
+import { lastOf } from '#core/writes/revisionList';
 import { quoted } from '#report/keyInput';
 import { keysText } from '#report/messageText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../../clusterChange';
 import { describeOverlap, movedPages } from '../movedPages';
 import { gateChange } from '../writeGate';
 import { type ChangedCluster, objectReader, undoLine, withReason } from './changedCluster';
-import { bypassLine, connectionLine } from './changeLines';
+import { bypassLine, connectionLine, unevenPrefixLine } from './changeLines';
 import { containerRefusal } from './containerRefusal';
 import type { ChosenPart } from './planChoices';
 import { writesOfMove } from './plannedWrites';
@@ -84,6 +85,7 @@ async function describeMove(
     : l10n.t('Move {0} from {1} to {2}?', keysText(free), quoted(from), quoted(to));
   const lines = [
     connectionLine(configuration),
+    isPrefix && unevenPrefixLine(request, configuration),
     bypassLine([{ key: from }, { key: to }], store.etcdPrefixes),
     conflicts.count > 0
       ? l10n.t(
@@ -151,7 +153,7 @@ function outcomeOf(cluster: ChangedCluster, request: MoveRequest, report: MoveRe
     ...left.filter(({ why }) => why !== 'unknown').map(leftSentence),
     outcome === 'done' ? undefined : l10n.t('The other keys are where they were.'),
   ];
-  const undo = { sentence, range: rangeOf(to), revision: [...revisions].at(-1) ?? 0n, move: { request, report } };
+  const undo = { sentence, range: rangeOf(to), revision: lastOf(revisions), move: { request, report } };
   // Moves that the server has not confirmed count as written. Undo checks whether they took place.
   const isWritten = moved + unknown.length > 0;
   return {

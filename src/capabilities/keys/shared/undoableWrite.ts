@@ -1,5 +1,4 @@
-import { compareBytes } from '#core/base/bytes';
-import { type KeyRange, nextKey } from '#core/base/keyRange';
+import type { KeyRange } from '#core/base/keyRange';
 import type { KeyValue } from '#core/base/keyValue';
 import type { AppliedChange } from '#core/writes/applyChanges';
 import type { MoveRequest } from '#core/writes/changeJournal';
@@ -23,6 +22,7 @@ export interface UndoableWrite {
   readonly applied?: readonly AppliedChange[];
   /** The prefix of keys that were deleted together. Their values are read from history. */
   readonly deletedPrefix?: Uint8Array;
+  readonly deletedCount?: number;
   /**
    * A sample of the deleted keys. Undo compares it with the history, to detect a cluster that was restored or replaced.
    */
@@ -54,16 +54,9 @@ export function singleWrite(
 
 /** Returns true if the values before and after these changes are available, and small enough to keep in memory. */
 export function canUndo(changes: readonly PlannedChange[]): boolean {
-  const bytes = changes.reduce((sum, { before, value }) => sum + (before?.value.length ?? 0) + (value?.length ?? 0), 0);
-  return bytes <= maxUndoBytes && !changes.some(({ before }) => before?.isValueMissing);
-}
-
-/** Returns the smallest range that contains all changed keys. */
-export function rangeAround(changes: readonly Pick<PlannedChange, 'key'>[]): KeyRange {
-  const keys = changes.map(({ key }) => key).sort(compareBytes);
-  const first = keys[0];
-  const last = keys.at(-1);
-  return first && last
-    ? { key: first, rangeEnd: nextKey(last) }
-    : { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+  let bytes = 0;
+  return changes.every(({ before, value }) => {
+    bytes += (before?.value.length ?? 0) + (value?.length ?? 0);
+    return bytes <= maxUndoBytes && !before?.isValueMissing;
+  });
 }

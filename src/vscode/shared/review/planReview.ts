@@ -66,7 +66,8 @@ async function listRows(plan: KeyPlan, options: CallOptions) {
   for await (const { change, hazards } of readRows(plan, { ...options, hasDeletedValues: true })) {
     const row = rowOf(change, hazards);
     // The new name of such a move is free only after a different key has moved.
-    rows.push(plan.inexactReason && change.movedFrom ? { ...row, modRevision: undefined } : row);
+    const mayWait = plan.inexactReason !== undefined && change.movedFrom !== undefined;
+    rows.push(mayWait || plan.findsConflictsLater ? { ...row, modRevision: undefined } : row);
     bytes += (change.value?.length ?? 0) + (change.before?.value.length ?? 0);
     if (rows.length === maxRows || bytes > maxBytes) {
       return { rows, unlisted: Math.max(0, plan.count - rows.length) };

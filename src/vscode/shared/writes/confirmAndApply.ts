@@ -85,7 +85,7 @@ export async function confirmAndApply<Outcome extends ChangeOutcome>(
 }
 
 /** Resolves with the first outcome, or when the page is closed. The page stays open for Undo. */
-async function reviewAndApply<Outcome extends ChangeOutcome>(
+export async function reviewAndApply<Outcome extends ChangeOutcome>(
   services: Services,
   cluster: ChangedCluster,
   change: ClusterChange<Outcome>,
