@@ -114,7 +114,7 @@ async function withCost({ etcd }: Far, work: () => Promise<Figures>) {
       seconds: Number(/^process_cpu_seconds_total (.*)/m.exec(metrics)?.[1]),
     };
   };
-  const writer = spawn(process.execPath, [join(__dirname, 'otherWriter.js'), ...etcd.endpoints]);
+  const writer = spawn(process.execPath, [join(__dirname, 'otherWriter.js'), etcd.endpoints[0] ?? '']);
   await once(writer.stdout, 'data');
   const writing = ended(writer);
   const before = await readUsage();

@@ -1,5 +1,5 @@
 /**
- * Writes a key every 50 ms until its input closes, then prints the 99th percentile in milliseconds. The link would
+ * Writes a key again and again until its input closes, then prints the 99th percentile in milliseconds. The link would
  * delay it in the same process.
  */
 
@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText, emptyBytes } from '#core/base/bytes';
 import { openEtcd } from '#core/etcd/openEtcd';
 
-async function main(): Promise<void> {
-  const store = await openEtcd({ endpoints: process.argv.slice(2) });
+async function main(endpoint = '', pauseMilliseconds = '50'): Promise<void> {
+  const store = await openEtcd({ endpoints: [endpoint] });
   const times: number[] = [];
   process.stdin.resume();
   console.log('ready');
@@ -16,10 +16,10 @@ async function main(): Promise<void> {
     const started = performance.now();
     await store.put(bytesFromText('/other'), emptyBytes);
     times.push(performance.now() - started);
-    await sleep(50);
+    await sleep(Number(pauseMilliseconds));
   }
   store.close();
   console.log(times.sort((a, b) => a - b)[Math.floor(times.length * 0.99)]);
 }
 
-void main();
+void main(...process.argv.slice(2));
