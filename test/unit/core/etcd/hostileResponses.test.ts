@@ -158,7 +158,8 @@ describe('responses of a hostile server', function () {
       server.answers.set(hostilePaths.userGet, emptyItems(2, 2 * 100));
       server.answers.set(hostilePaths.roleGet, emptyItems(2, 2 * 9000));
       await rejectsWith(userStore.permissions(), 'message.notAskedFor', { maxItems: 10_000 });
-      assert.equal(server.calls.filter(({ path }) => path === hostilePaths.roleGet).length, 2);
+      // Of the 100 roles, 16 are read side by side, and one more after the first answer.
+      assert.ok(server.calls.filter(({ path }) => path === hostilePaths.roleGet).length <= 17);
     } finally {
       userStore.close();
     }
