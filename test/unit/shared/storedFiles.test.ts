@@ -271,6 +271,14 @@ describe('the files and settings that a release has written', () => {
     await assert.rejects(PlanFile.open(path), isFromLaterVersion);
   });
 
+  it('plan: a version that cannot exist is called damage', async () => {
+    const path = join(temporaryFolder(), 'plan.jsonl');
+    for (const version of ['null', '"1"', '0']) {
+      writeFileSync(path, fixtureText('plan').replace('"etcdscopePlan":1', `"etcdscopePlan":${version}`));
+      await assert.rejects(PlanFile.open(path), error => /"damaged"/.test(JSON.stringify(error.facts)), version);
+    }
+  });
+
   it('keyFolder: opens whole, and a later version is refused as such', async () => {
     const folder = temporaryFolder();
     const marker = fixtureJson('keyFolder');

@@ -154,10 +154,10 @@ async function* readPages(path: string, { signal }: CallOptions): AsyncGenerator
       throw invalid('damaged', damagedLine ?? number);
     }
     const value = tryParseJson(line);
-    if (!first && isRecord(value) && value.etcdscopePlan !== planVersion) {
+    if (!first && isRecord(value) && typeof value.etcdscopePlan === 'number' && value.etcdscopePlan > planVersion) {
       throw invalid('newer');
     }
-    if (!first && header(value)) {
+    if (!first && header(value) && value.etcdscopePlan === planVersion) {
       first = value;
     } else if (first && isRecord(value) && 'end' in value) {
       if (value.end !== hash.copy().digest('hex')) {
