@@ -3,7 +3,7 @@ import { type RunningEtcd, startEtcd } from '#test/support/etcd/startEtcd';
 import { useWorkbench } from '../support/journey';
 import { dialog, pressDialogButton, pressNotificationButton, waitForNotification } from '../support/messages';
 import { enterText, pick } from '../support/quickInput';
-import { reviewBox, reviewButton, waitForReviewText } from '../support/reviewPage';
+import { reviewBox, reviewButton, toggleBox, waitForReviewText } from '../support/reviewPage';
 import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
 
 describe('a repository with a folder of keys', () => {
@@ -49,8 +49,8 @@ describe('a repository with a folder of keys', () => {
     await chooseFromContextMenu(treeRow(page, 'config'), 'Compare with etcd');
     await pick(page, /^prod/);
     await waitForReviewText(page, 'Ignored by rules: fields of 1 key.');
-    await reviewBox(page, '/shop/db.json').check();
-    await reviewBox(page, '/shop/features/wishlist').check();
+    await toggleBox(reviewBox(page, '/shop/db.json'));
+    await toggleBox(reviewBox(page, '/shop/features/wishlist'));
     await waitForReviewText(page, /You can undo this/);
     await checkPage('folder');
     await reviewButton(page, 'Write 2 Keys to shop').click();

@@ -14,7 +14,7 @@ import { dialog, pressDialogButton } from '../support/messages';
 import { panelPage, waitForFit } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { acceptInput, enterPath, enterText, pick, runCommand } from '../support/quickInput';
-import { reviewBox, reviewButton, reviewHeading, waitForReviewText } from '../support/reviewPage';
+import { reviewBox, reviewButton, reviewHeading, toggleBox, waitForReviewText } from '../support/reviewPage';
 import { chooseFromContextMenu, expandRow, openViewContainer, treeRow } from '../support/tree';
 
 const settingsOf = (environment: string) => ({
@@ -103,7 +103,7 @@ describe('reviewing changes', () => {
   ) {
     const { page } = workbench();
     const before = await stored('/');
-    await reviewBox(page, key).uncheck();
+    await toggleBox(reviewBox(page, key));
     await reviewButton(page, label).click();
     await reviewButton(page, 'Undo').waitFor();
     assert.deepEqual(await stored('/'), expected(before));
@@ -131,12 +131,12 @@ describe('reviewing changes', () => {
     await pick(page, /^production(?! at)/);
     await acceptInput(page);
     await waitForReviewText(page, '1 only in production, 14 different, 2 only in staging');
-    await reviewBox(page, '/shop/checkout', 'retry.max 3 → 5').check();
-    await reviewBox(page, '/shop/features/reviews').check();
-    await reviewBox(page, '/shop/features/wishlist').check();
+    await toggleBox(reviewBox(page, '/shop/checkout', 'retry.max 3 → 5'));
+    await toggleBox(reviewBox(page, '/shop/features/reviews'));
+    await toggleBox(reviewBox(page, '/shop/features/wishlist'));
     await panelPage(page).getByRole('textbox').fill('timeout');
     await reviewBox(page, '/shop/checkout').waitFor({ state: 'hidden' });
-    await reviewBox(page, '/shop/timeout').check();
+    await toggleBox(reviewBox(page, '/shop/timeout'));
     await panelPage(page).getByRole('textbox').fill('');
     await waitForReviewText(page, /You can undo this/);
     await reviewBox(page, '/shop/checkout').waitFor();
@@ -277,7 +277,7 @@ describe('reviewing changes', () => {
     await enterPath(page, folder, 'many.json');
     await reviewBox(page, '/many/10000').uncheck({ timeout: 100_000 });
     await page.keyboard.press('End');
-    await reviewBox(page, '/many/59999').uncheck();
+    await toggleBox(reviewBox(page, '/many/59999'));
     await reviewButton(page, 'Import 49,998 Keys').waitFor();
     assert.ok((await panelPage(page).locator('.table-body > *').count()) < 100);
     await reviewButton(page, 'Discard').click();

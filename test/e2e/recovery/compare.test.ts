@@ -23,7 +23,7 @@ import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
 import { isRestored, linesWithoutUids } from '../support/restoredObjects';
-import { applyReview, reviewBox, reviewHeading, waitForReviewText } from '../support/reviewPage';
+import { applyReview, reviewBox, reviewHeading, toggleBox, waitForReviewText } from '../support/reviewPage';
 import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
@@ -112,7 +112,7 @@ describe('comparing a snapshot with its cluster', () => {
   it('restores one key, after asking as production wants it', async () => {
     const { page, screenshot } = workbench();
     await runCommand(page, 'View: Close Editors in Other Groups');
-    await reviewBox(page, keyText(secretKey)).check();
+    await toggleBox(reviewBox(page, keyText(secretKey)));
     await waitForReviewText(page, /bypassing the API server/);
     assert.match(await reviewHeading(page), /^PRODUCTION: kubernetes-a/);
     await screenshot('compare restore');

@@ -10,7 +10,7 @@ import { pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { enterText, pick, runCommand } from '../support/quickInput';
-import { reviewBox, reviewHeading, waitForReviewText } from '../support/reviewPage';
+import { reviewBox, reviewHeading, toggleBox, waitForReviewText } from '../support/reviewPage';
 import { chooseFromContextMenu, expandRow, openViewContainer, treeRow } from '../support/tree';
 
 const values = (environment: string) => ({
@@ -81,7 +81,7 @@ describe('environments of an application', () => {
   it('are equalized in the direction that the user chooses, several keys at once', async () => {
     const { page, screenshot } = workbench();
     for (const name of ['only-staging', 'db/url', 'mail/smtp']) {
-      await reviewBox(page, `/shop/${name}`).check();
+      await toggleBox(reviewBox(page, `/shop/${name}`));
     }
     await waitForReviewText(page, /mail\.production\.shop\.internal → mail\.staging/);
     const text = await reviewHeading(page);

@@ -1,4 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
+import { eventually } from '#test/support/eventually';
 import { panelPage } from './panel';
 import { enterText } from './quickInput';
 
@@ -6,6 +7,13 @@ import { enterText } from './quickInput';
 export function reviewBox(page: Page, key: string, field?: string): Locator {
   const name = field === undefined ? { name: key, exact: true } : { name: `${key}: ${field}` };
   return panelPage(page).getByRole('checkbox', name);
+}
+
+/** The extension decides what is ticked. Until it answers a click, the page can draw the former state again. */
+export async function toggleBox(box: Locator): Promise<void> {
+  const wasTicked = await box.isChecked();
+  await box.click();
+  await eventually('the new state of the checkbox', async () => (await box.isChecked()) !== wasTicked);
 }
 
 export function reviewButton(page: Page, name: string | RegExp): Locator {

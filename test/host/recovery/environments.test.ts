@@ -266,7 +266,8 @@ describe('environments that are prefixes', function () {
     await eventually('the message about the copy', () =>
       assertIncludes(messages, 'Copied 300 of 300 keys to production. | Undo'),
     );
-    assert.match(messages[0] ?? '', /Copied 128 of 300 keys to production\. .* \| Retry \| Undo$/);
+    // The transactions travel side by side, so the loss can hit any number of them.
+    assert.match(messages[0] ?? '', /It is unknown whether \d+ keys were written.* \| Retry \| Undo$/);
     assert.equal((await contents(other, '/many/')).length, 300);
     scriptDialogs({ input: 'production' });
     await answering(this, ['Undo'], run(commands.undoLastChange));
