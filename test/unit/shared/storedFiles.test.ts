@@ -275,7 +275,7 @@ describe('the files and settings that a release has written', () => {
     const path = join(temporaryFolder(), 'plan.jsonl');
     for (const version of ['null', '"1"', '0']) {
       writeFileSync(path, fixtureText('plan').replace('"etcdscopePlan":1', `"etcdscopePlan":${version}`));
-      await assert.rejects(PlanFile.open(path), error => /"damaged"/.test(JSON.stringify(error.facts)), version);
+      await assert.rejects(PlanFile.open(path), error => /is damaged/.test(errorSentence(error, { all: [] })));
     }
   });
 
