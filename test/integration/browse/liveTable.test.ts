@@ -12,6 +12,7 @@ import { parseLabelSelector } from '#core/kubernetes/labelSelectors';
 import { measureCell } from '#core/kubernetes/tableCells';
 import type { TableRowView, TableSort } from '#protocol/tableMessages';
 import { keysText } from '#report/messageText';
+import { putEntries } from '#test/bench/bulk/dataSets';
 import { runCommandLine } from '#test/support/commandLine';
 import { createRoute } from '#test/support/demo/applicationKeys';
 import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
@@ -313,6 +314,54 @@ describe('a live table', function () {
       summarizeRows(table).notice,
       'Not searched: the large values of 1 key; the binary values of 1 key; the hidden values of 1 key; the hidden fields of 1 key.',
     );
+  });
+
+  it('parses the values of a large table when they are shown, filtered or sorted', async () => {
+    const count = 3000;
+    const random = seededRandom(167);
+    const entries = Array.from({ length: count }, (_, index) => ({
+      name: String(index).padStart(4, '0'),
+      weight: random.below(100_000),
+      color: random.pick(['red', 'green']),
+      ...(index % 100 === 0 && { password: 'never-shown' }),
+    }));
+    const puts = entries.map(({ name, ...value }) => ({ key: `/lazy/${name}`, value: JSON.stringify(value) }));
+    await putEntries(etcd.endpoints[0] ?? '', puts);
+    const listed = () => table.list.slice().map(({ row }) => row.cells);
+    const reopen = async () => {
+      table?.dispose();
+      await open('/lazy/');
+      table.setView({ fields: [['weight'], ['password']] });
+      await eventually('the rows', () => table.freshness.kind === 'live');
+    };
+
+    await reopen();
+    table.move('last', false);
+    assert.deepEqual(shownRows().at(-1)?.cells.slice(0, 2), ['2999', String(entries.at(-1)?.weight)]);
+    assert.ok(listed().filter(({ value }) => value).length < count / 2);
+    assert.equal(summarizeRows(table).notice, '');
+
+    const red = entries.filter(({ color }) => color === 'red').map(({ name }) => name);
+    table.setFilter('!green');
+    assert.ok(listed().every(({ name }) => red.includes(name)));
+    assert.match(summarizeRows(table).notice, /^Still reading the values of [\d,]+ keys…/);
+    await eventually('all values', () => table.awaitedValues === 0);
+    assert.deepEqual(
+      listed().map(({ name }) => name),
+      red,
+    );
+    assert.equal(summarizeRows(table).notice, 'Not searched: the hidden fields of 30 keys.');
+
+    await reopen();
+    table.setSort({ column: 'weight', isDescending: true });
+    const weights = entries.map(({ weight }) => weight).sort((one, other) => other - one);
+    await eventually('the order', () =>
+      assert.deepEqual(
+        listed().map(({ cells }) => Number(cells[1])),
+        weights,
+      ),
+    );
+    assert.doesNotMatch(JSON.stringify(listed()), /never-shown/);
   });
 
   it('notices that a lease was renewed @slow', async () => {

@@ -8,6 +8,8 @@ import {
 } from '#capabilities/browse/shared/valueColumns';
 import type { ContentColumn, RowCells } from './rowCells';
 
+const notParsed = { start: '', searchText: '' };
+
 /** The columns that show the values of a table of keys: some of their fields, and VALUE. They follow the column KEY. */
 export class FieldColumns {
   private chosen: readonly ColumnPath[] | undefined;
@@ -25,11 +27,21 @@ export class FieldColumns {
     this.chosen = paths;
   }
 
-  /** Takes a new row into account for the automatic columns, unless there are enough rows. */
+  /** False if there are enough rows for the automatic columns. */
+  get needsSample(): boolean {
+    return this.sample.length < maxSampledRows;
+  }
+
+  /** Takes a new row into account for the automatic columns. */
   addToSample({ name, value }: RowCells): void {
-    if (value && this.sample.length < maxSampledRows) {
+    if (value) {
       this.sample.push({ name, value });
     }
+  }
+
+  /** @param column The index among all columns. */
+  showsValues(column: number): boolean {
+    return column > 0 && column <= this.paths.length + 1;
   }
 
   /** Starts again with different rows. */
@@ -65,6 +77,6 @@ export class FieldColumns {
 
   insertCells(row: RowCells): RowCells {
     const [key = '', ...others] = row.cells;
-    return row.value ? { ...row, cells: [key, ...listValueCells(row.value, this.paths), ...others] } : row;
+    return { ...row, cells: [key, ...listValueCells(row.value ?? notParsed, this.paths), ...others] };
   }
 }

@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { ColumnPath } from '#capabilities/browse/shared/valueColumns';
+import type { ColumnPath, SampledRow } from '#capabilities/browse/shared/valueColumns';
 import type { SearchGap } from '#capabilities/browse/shared/valueRows';
 import { currentStore } from '#capabilities/source';
 import { DisposableOwner } from '#core/base/disposable';
+import { yieldIfDue } from '#core/base/eventLoop';
+import type { KeyValue } from '#core/base/keyValue';
 import type { Freshness } from '#core/etcd/liveFollower';
 import { LiveRows, type RowChange } from '#core/etcd/liveRows';
 import { type Cell, cellText, formatKubectlDuration } from '#core/kubernetes/tableCells';
@@ -11,6 +13,7 @@ import type { Step, TableColumnView, TableRowsView, TableRowView, TableSort } fr
 import { DirectoryRows } from './directoryRows';
 import { FieldColumns } from './fieldColumns';
 import type { KeyView } from './keyViews';
+import { LazyValues, parseValueOf } from './lazyValues';
 import { LockQueues } from './lockQueues';
 import { RemainingTimes } from './remainingTimes';
 import type { ContentColumn, RowCells, TableRow } from './rowCells';
@@ -28,6 +31,9 @@ const maxVisibleRows = 200;
 /** The characters of an age such as `3m20s`. Columns do not change their width while it counts. */
 const ageLength = 6;
 
+/** Rows. The values of a smaller table are parsed at once, so that its columns keep their width while it scrolls. */
+const maxParsedAtOnce = 1000;
+
 let nextGeneration = 1;
 
 /**
@@ -43,7 +49,8 @@ export class LiveTable extends DisposableOwner {
   /** Undefined if the keys are objects. */
   private readonly fields: FieldColumns | undefined;
   private allColumns: readonly ContentColumn[] = [];
-  private readonly gaps = new Map<SearchGap, number>();
+  private readonly values = new LazyValues();
+  private isParsing = false;
   private readonly remainingTimes: RemainingTimes | undefined;
   /**
    * The characters of the longest cell of each column. They never shrink, so that nothing moves sideways when a row
@@ -68,10 +75,14 @@ export class LiveTable extends DisposableOwner {
    */
   constructor(
     readonly content: TableContent,
-    onChange: () => void,
+    private readonly onChange: () => void,
   ) {
     super();
-    const { source, summarize, wantsValue, place } = content;
+    const { source, wantsValue, place } = content;
+    const summarize = async (stored: KeyValue) => {
+      const cells = await content.summarize(stored);
+      return this.keyCount < maxParsedAtOnce || this.needsAllValues ? parseValueOf(cells) : cells;
+    };
     const store = currentStore(source);
     this.fields = place ? undefined : new FieldColumns();
     this.arrangeColumns();
@@ -128,7 +139,24 @@ export class LiveTable extends DisposableOwner {
 
   /** How many values the filter cannot search completely, by the reason. */
   get searchGaps(): ReadonlyMap<SearchGap, number> {
-    return this.gaps;
+    return this.values.gaps;
+  }
+
+  /** The number of values that the filter or the order still waits for. A filter matches none of them. */
+  get awaitedValues(): number {
+    return this.needsAllValues ? this.values.waiting.size : 0;
+  }
+
+  private get needsAllValues(): boolean {
+    return this.isFiltered || this.isSortedByValues;
+  }
+
+  private get isSortedByValues(): boolean {
+    const { currentSort, fields } = this;
+    if (!currentSort || !fields) {
+      return false;
+    }
+    return fields.showsValues(this.allColumns.findIndex(({ name }) => name === currentSort.column));
   }
 
   /** The fields that are columns; undefined if the keys are objects. */
@@ -170,7 +198,9 @@ export class LiveTable extends DisposableOwner {
     const filter = parseRowFilter(text, this.content.place !== undefined);
     this.filterText = text;
     this.problemOfFilter = typeof filter === 'string' ? filter : undefined;
-    this.list.setFilter(row => this.isListed(row) && typeof filter !== 'string' && filter(row));
+    // Otherwise `!web` would match a value that nobody has looked into, and the user may delete all that match.
+    const isKnown = (row: RowCells) => !row.parseValue || !this.isFiltered;
+    this.list.setFilter(row => this.isListed(row) && isKnown(row) && typeof filter !== 'string' && filter(row));
     if (this.hasDirectories) {
       this.arrangeColumns();
       for (const { row } of this.list.slice()) {
@@ -187,7 +217,9 @@ export class LiveTable extends DisposableOwner {
     const sort = findColumn(wanted) >= 0 ? wanted : this.content.defaultSort;
     this.wantedSort = wanted;
     this.currentSort = sort;
-    this.list.setOrder(sort && { column: findColumn(sort), isDescending: sort.isDescending });
+    // The rows stay in the order of their keys until all cells of the column are known.
+    const canSort = sort !== undefined && !(this.isSortedByValues && this.awaitedValues > 0);
+    this.list.setOrder(canSort ? { column: findColumn(sort), isDescending: sort.isDescending } : undefined);
     this.restart();
   }
 
@@ -204,6 +236,19 @@ export class LiveTable extends DisposableOwner {
       this.setFilter(this.filterText);
     }
     this.rebuildRows();
+  }
+
+  /** Returns at most so many of the listed keys with their values, from all over the table. */
+  sampleRows(maxRows: number): readonly SampledRow[] {
+    const keys = this.list.slice().filter(({ row }) => !row.cells.isDirectory);
+    const step = Math.ceil(keys.length / maxRows);
+    return keys
+      .filter((_, index) => index % step === 0)
+      .flatMap(entry => {
+        this.showValue(entry.row.id);
+        const { name, value } = entry.row.cells;
+        return value ? { name, value } : [];
+      });
   }
 
   /** Moves the cursor to a row as soon as that has been read, unless the user has moved it by then. */
@@ -251,6 +296,10 @@ export class LiveTable extends DisposableOwner {
     const top = Math.max(first, Math.min(list.top, end - visibleRows));
     const from = Math.max(first, top - visibleRows);
     this.mustScroll = false;
+    const entries = list.slice(from, top + 2 * visibleRows);
+    for (const { row } of entries) {
+      this.showValue(row.id);
+    }
     if (this.isFollowing) {
       void this.content.source.readable?.checkGrants();
       this.remainingTimes?.refresh(list.slice(top, top + visibleRows + 1).flatMap(({ row }) => row.cells.lease ?? []));
@@ -260,7 +309,7 @@ export class LiveTable extends DisposableOwner {
       first,
       end,
       from,
-      rows: list.slice(from, top + 2 * visibleRows).map(entry => this.drawRow(entry, tokens, this.content.time ?? now)),
+      rows: entries.map(entry => this.drawRow(entry, tokens, this.content.time ?? now)),
       active: selection.active,
       top: mustScroll ? top : undefined,
       selectedCount: selection.size,
@@ -290,15 +339,44 @@ export class LiveTable extends DisposableOwner {
     this.generation = nextGeneration++;
     this.mustScroll = true;
     this.selection.forgetPlaces();
+    void this.parseAwaitedValues();
+  }
+
+  private async parseAwaitedValues(): Promise<void> {
+    if (this.isParsing || this.awaitedValues === 0) {
+      return;
+    }
+    this.isParsing = true;
+    for (const id of this.values.waiting.keys()) {
+      await yieldIfDue();
+      if (this.disposables.isDisposed || !this.needsAllValues) {
+        break;
+      }
+      this.showValue(id);
+      this.onChange();
+    }
+    this.isParsing = false;
+    if (this.isSortedByValues && !this.disposables.isDisposed) {
+      this.setSort(this.wantedSort);
+      this.onChange();
+    }
+  }
+
+  private showValue(id: string): void {
+    const row = this.values.parse(id);
+    if (row) {
+      this.put(row);
+    }
   }
 
   private isListed({ directory, isDirectory }: RowCells): boolean {
     return this.listsAllKeys || this.isFiltered ? !isDirectory : directory === undefined;
   }
 
-  private addToSample({ cells }: TableRow): void {
-    if (this.listsAllKeys || !cells.directory) {
-      this.fields?.addToSample(cells);
+  private addToSample({ id, cells }: TableRow): void {
+    if (this.fields?.needsSample && (this.listsAllKeys || !cells.directory)) {
+      this.showValue(id);
+      this.fields.addToSample(cells);
     }
   }
 
@@ -309,6 +387,7 @@ export class LiveTable extends DisposableOwner {
     if (this.fields?.update(this.freshness.kind === 'reading')) {
       this.rebuildRows();
     }
+    void this.parseAwaitedValues();
     const awaited = this.awaitedRow === undefined ? undefined : this.list.findByKey(this.awaitedRow);
     if (awaited && this.selection.active === undefined) {
       this.selection.select(awaited, 'only');
@@ -320,8 +399,7 @@ export class LiveTable extends DisposableOwner {
   }
 
   private take({ id, before, after }: RowChange<RowCells>): void {
-    this.countGap(before, -1);
-    this.countGap(after, 1);
+    this.values.replace(before, after);
     for (const row of this.locks.replace(before, after)) {
       this.put(row);
     }
@@ -332,13 +410,6 @@ export class LiveTable extends DisposableOwner {
     }
     if (after && !before) {
       this.addToSample(after);
-    }
-  }
-
-  private countGap(row: TableRow | undefined, change: number): void {
-    const gap = row?.cells.value?.gap;
-    if (gap) {
-      this.gaps.set(gap, (this.gaps.get(gap) ?? 0) + change);
     }
   }
 

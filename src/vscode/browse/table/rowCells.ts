@@ -19,8 +19,10 @@ export interface RowCells {
   readonly lease?: bigint | undefined;
   /** The name of the lock that the key holds or waits for, as `findLockName` returns it. */
   readonly lock?: string | undefined;
-  /** Present if the key is no object. Its cells are not in `cells` before `FieldColumns` inserts them. */
-  readonly value?: ValueRow | undefined;
+  /** Present if the key is no object, once it is parsed. Its cells are not in `cells` before `FieldColumns` inserts them. */
+  value?: ValueRow | undefined;
+  /** Present until `parseValueOf` has set `value` with it. */
+  parseValue?: (() => ValueRow) | undefined;
   /** Present if the key is within a directory of the table's prefix, whose row then replaces that of the key. */
   readonly directory?: RowDirectory | undefined;
   /** True for the row of a directory. Its key is the prefix of the directory. */

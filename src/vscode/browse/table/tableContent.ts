@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { openObjectRows } from '#capabilities/browse/shared/objectRows';
 import { findAgeTime } from '#capabilities/browse/shared/objectTables';
-import { readValueRow } from '#capabilities/browse/shared/valueRows';
+import { readValueRow, type ValueRow } from '#capabilities/browse/shared/valueRows';
 import type { RunContext } from '#capabilities/capability';
 import { detailsOfValue } from '#capabilities/keys/shared/objectDetails';
 import { currentStore, type Source } from '#capabilities/source';
@@ -11,6 +11,7 @@ import { latin1FromBytes } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import { formatLeaseId, type KeyValue } from '#core/base/keyValue';
 import { visibleText } from '#core/base/visibleText';
+import { maxReadAtOnce } from '#core/formats/configurationFile';
 import type { ObjectCells } from '#core/inspection/objectCells';
 import { delimiterAtEnd, delimitersFrom, nextDelimiter, parentByDelimiter } from '#core/keyspace/delimiters';
 import { keyText } from '#core/keyspace/keyText';
@@ -157,7 +158,7 @@ function createKeyFormat(prefix: Uint8Array, delimiter: string, etcdPrefixes: Et
       const name = nameKey(key, hiddenBytes);
       const row = {
         name,
-        value: readValueRow(stored, etcdPrefixes),
+        parseValue: parseLater(stored, etcdPrefixes),
         tokens: isOfKubernetes(key) ? 'kubernetes' : 'plain',
       };
       if (lease === 0n) {
@@ -180,6 +181,16 @@ function createKeyFormat(prefix: Uint8Array, delimiter: string, etcdPrefixes: Et
       };
     },
   };
+}
+
+/** Keeps no more bytes than the parsed value would take: neither a large value, nor the response that it is a view of. */
+function parseLater(stored: KeyValue, etcdPrefixes: EtcdPrefixes): () => ValueRow {
+  if (stored.value.length > maxReadAtOnce) {
+    const row = readValueRow(stored, etcdPrefixes);
+    return () => row;
+  }
+  const copy = { ...stored, key: Buffer.from(stored.key), value: Buffer.from(stored.value) };
+  return () => readValueRow(copy, etcdPrefixes);
 }
 
 /** Returns the text of a key without its first bytes. */

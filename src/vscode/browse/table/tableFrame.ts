@@ -30,6 +30,8 @@ export function drawFrame(
   const table = session?.table;
   const { configuration, browsedRevision, etcdPrefixes } = connection;
   const place = findObjectsPlace(prefix, etcdPrefixes);
+  // The values of these rows can widen the columns.
+  const list = table?.draw(listTraitTokens(findRowTraits(connection)).join(' ')) ?? noRows;
   const columns = table?.columns ?? [];
   const hasNamespaces = columns.some(({ name, length }) => name === namespaceColumn.name && length > 0);
   const allNamespaces = hasNamespaces ? l10n.t('All namespaces') : undefined;
@@ -53,7 +55,7 @@ export function drawFrame(
     },
     columns,
     sort: table?.sort,
-    list: table?.draw(listTraitTokens(findRowTraits(connection)).join(' ')) ?? noRows,
+    list,
   };
 }
 

@@ -14,7 +14,7 @@ import { rowsText } from './tablePlace';
 export type RowsSummary = Pick<TableHeadingView, 'count' | 'problems' | 'notice' | 'isStale' | 'emptyText'>;
 
 export function summarizeRows(table: LiveTable, now = Date.now()): RowsSummary {
-  const { list, freshness, content, keyCount, isFiltered } = table;
+  const { list, freshness, content, keyCount, isFiltered, awaitedValues } = table;
   const gaps = listGaps(table);
   const isRead = freshness.kind !== 'reading' && (freshness.kind !== 'stale' || freshness.readAt !== undefined);
   const isComplete = isRead && gaps.length === 0;
@@ -23,6 +23,7 @@ export function summarizeRows(table: LiveTable, now = Date.now()): RowsSummary {
   const notices = [
     freshnessText(freshness, now),
     ...gaps,
+    awaitedValues > 0 && l10n.t('Still reading the values of {0}…', keysText(awaitedValues)),
     describeAges(content),
     isFiltered && describeSearchGaps(table),
   ];
@@ -88,11 +89,11 @@ function phraseProblem(state: ProblemState, count: string): string {
   }
 }
 
-function phraseEmptiness({ list, freshness, filterProblem }: LiveTable, isComplete: boolean): string {
+function phraseEmptiness({ list, freshness, filterProblem, awaitedValues }: LiveTable, isComplete: boolean): string {
   if (filterProblem) {
     return filterProblem;
   }
-  if (freshness.kind === 'reading') {
+  if (freshness.kind === 'reading' || awaitedValues > 0) {
     return l10n.t('Reading…');
   }
   if (list.total > 0) {

@@ -237,12 +237,7 @@ export class TablePanel extends DisposableOwner {
     if (!table?.fieldColumns) {
       return;
     }
-    const keys = table.list.slice().filter(({ row }) => !row.cells.isDirectory);
-    const step = Math.ceil(keys.length / maxOfferedRows);
-    const rows = keys.flatMap(({ row: { cells } }, index) =>
-      cells.value && index % step === 0 ? { name: cells.name, value: cells.value } : [],
-    );
-    const fields = await askColumns(rows, table.fieldColumns);
+    const fields = await askColumns(table.sampleRows(maxOfferedRows), table.fieldColumns);
     if (fields && table === this.table) {
       this.changeView({ fields: fields === 'default' ? undefined : fields });
     }
