@@ -17,7 +17,7 @@ import { keysText } from '#report/messageText';
 import type { RunContext } from '../capability';
 import { AlignedLines } from './alignedLines';
 import { type ColumnPath, chooseColumns, columnTitle, listValueCells, type SampledRow } from './shared/valueColumns';
-import { readValueRow } from './shared/valueRows';
+import { readShownValue } from './shared/valueRows';
 
 /** A page of a listing. */
 interface ListedPage {
@@ -110,7 +110,7 @@ async function readRows(
       await yieldIfDue();
       const { key, lease, modRevision } = stored;
       const name = keyText(key);
-      rows.set(name, { name, lease, modRevision, value: readValueRow(stored, etcdPrefixes) });
+      rows.set(name, { name, lease, modRevision, value: readShownValue(stored, etcdPrefixes) });
     }
   }
   return rows;

@@ -22,7 +22,7 @@ const maxExtraNodes = 2000;
  */
 export function parseYaml(text: string, maxTokens: number): ParsedText {
   const comments: TextSpan[] = [];
-  const builder = new TreeBuilder(text.length + maxExtraNodes);
+  const builder = new TreeBuilder(text.length + maxExtraNodes, /[&*!]/.test(text));
   const trees = parseDocuments(text, maxTokens, comments)
     .map(document => builder.readDocument(document))
     .filter(tree => tree !== undefined);
@@ -53,7 +53,11 @@ class TreeBuilder {
   private targets: ReadonlyMap<Alias, Node> = new Map();
   private readonly scalars = new Map<Node, Scalar>();
 
-  constructor(private nodesLeft: number) {}
+  /** @param mayHaveLabels False if the text has no anchor, alias or tag. Searching for them takes two more walks. */
+  constructor(
+    private nodesLeft: number,
+    private readonly mayHaveLabels: boolean,
+  ) {}
 
   /** Returns undefined for an empty document. */
   readDocument(document: Document.Parsed): ParsedText['tree'] | undefined {
@@ -64,8 +68,10 @@ class TreeBuilder {
     if (document.contents === null) {
       return undefined;
     }
-    this.targets = targetsOfAliases(document);
-    this.findLabels(document);
+    if (this.mayHaveLabels) {
+      this.targets = targetsOfAliases(document);
+      this.findLabels(document);
+    }
     const tree = this.readNode(document.contents, 0);
     if (tree instanceof Map || Array.isArray(tree)) {
       return tree;

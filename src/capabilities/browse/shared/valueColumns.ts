@@ -8,7 +8,7 @@ import { isTimestampName } from '#core/kubernetes/fieldChanges';
 import { hasHiddenMark } from '#core/secrets/secretText';
 import { fieldLine } from '#core/values/valueLine';
 import { type FieldRole, findFieldRole } from '#core/values/valueNames';
-import type { ValueRow } from './valueRows';
+import type { ShownValue } from './valueRows';
 
 /** The names from the top of a value to a field, such as `upstream`, `type`. */
 export type ColumnPath = readonly string[];
@@ -17,7 +17,7 @@ export type ColumnPath = readonly string[];
 export interface SampledRow {
   /** The key without the prefix of the table. */
   readonly name: string;
-  readonly value: ValueRow;
+  readonly value: ShownValue;
 }
 
 /** A field that some of the rows have. */
@@ -51,10 +51,10 @@ export function columnTitle(path: ColumnPath): string {
  * Returns one cell for each column, followed by that of the column VALUE. That one has the start of the value if the
  * other cells are empty.
  */
-export function listValueCells({ fields, start }: ValueRow, columns: readonly ColumnPath[]): readonly string[] {
-  const values = columns.map(path => path.reduce(readField, fields));
+export function listValueCells(shown: ShownValue, columns: readonly ColumnPath[]): readonly string[] {
+  const values = columns.map(path => path.reduce(readField, shown.fields));
   const cells = values.map(value => (value === undefined ? '' : fieldLine(value)));
-  return [...cells, cells.some(cell => cell !== '') ? '' : start];
+  return [...cells, cells.some(cell => cell !== '') ? '' : shown.start];
 }
 
 /** In a list of objects, returns the field of each of them, such as the `address` of all `nodes`. */
@@ -98,7 +98,7 @@ export function findFields(rows: readonly SampledRow[]): readonly FoundField[] {
  * have no field in common, because the start of each value then says more.
  */
 export function chooseColumns(sample: readonly SampledRow[]): readonly ColumnPath[] {
-  const rows = sample.filter(({ value }) => value.start !== '').slice(0, maxSampledRows);
+  const rows = sample.filter(({ value }) => value.fields !== undefined || value.start !== '').slice(0, maxSampledRows);
   const rated = findFields(rows)
     .map((field, position) => ({ field, position, score: rateField(field, rows) }))
     .filter(({ score }) => score > 0)

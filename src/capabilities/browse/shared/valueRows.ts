@@ -13,18 +13,47 @@ import { bytesText } from '#report/messageText';
 export type SearchGap = 'secretFields' | 'secret' | 'binary' | 'tooLarge' | 'notRead' | 'kubernetes';
 
 /** It contains no secrets. */
-export interface ValueRow {
+export interface ShownValue {
   /** Absent if the value has none that can be shown. */
   readonly fields?: JsonValue;
   /** The start of the value on one line, or a note such as `<3 KiB, binary>`. */
   readonly start: string;
+}
+
+export interface ValueRow extends ShownValue {
   /** What a filter searches, in lower case. A field is the line `path=value`. */
   readonly searchText: string;
   readonly gap?: SearchGap | undefined;
 }
 
 /** Never throws. The objects of Kubernetes have a table of their own, so their values are not read here. */
-export function readValueRow({ key, value, isValueMissing }: KeyValue, etcdPrefixes: EtcdPrefixes): ValueRow {
+export function readValueRow(stored: KeyValue, etcdPrefixes: EtcdPrefixes): ValueRow {
+  const read = readFieldsOrRow(stored, etcdPrefixes);
+  return 'kind' in read ? readFieldsRow(read, stored.value.length) : read;
+}
+
+/** Like {@link readValueRow}, for a table without a filter. Beside its fields, few rows show the start of a value. */
+export function readShownValue(stored: KeyValue, etcdPrefixes: EtcdPrefixes): ShownValue {
+  const read = readFieldsOrRow(stored, etcdPrefixes);
+  return 'kind' in read ? new ShownFields(read) : read;
+}
+
+class ShownFields implements ShownValue {
+  constructor(private readonly masked: MaskedFields) {}
+
+  get fields(): JsonValue {
+    return this.masked.fields;
+  }
+
+  get start(): string {
+    return valueLine(this.masked) ?? '';
+  }
+}
+
+function readFieldsOrRow(
+  { key, value, isValueMissing }: KeyValue,
+  etcdPrefixes: EtcdPrefixes,
+): MaskedFields | ValueRow {
   if (registryOfKey(key, etcdPrefixes) !== undefined) {
     return { start: l10n.t('<not shown>'), searchText: '', gap: 'kubernetes' };
   }
@@ -34,7 +63,7 @@ export function readValueRow({ key, value, isValueMissing }: KeyValue, etcdPrefi
   const masked = maskValue(key, value, etcdPrefixes);
   switch (masked.kind) {
     case 'fields':
-      return readFieldsRow(masked, value.length);
+      return masked;
     case 'text':
       return { start: valueLine(masked) ?? '', searchText: masked.text.toLowerCase() };
     case 'secret':

@@ -14,6 +14,7 @@ import { mentionsSecret } from '../secretNames';
 import { hiddenMark } from '../secretText';
 import { endsWithSecret, hasApplicationSecret, isSecretByContext, isSettingOfSection } from './applicationForms';
 import { credentialsIn, hasCredential, isEncodedCredential } from './credentials';
+import { isKnownAsHarmless, isShortEnoughToRemember, rememberAsHarmless } from './harmlessTexts';
 import { isHelmConfigMap } from './helmRelease';
 import { hideCredentials } from './hideCredentials';
 import { maskFile } from './maskFile';
@@ -170,7 +171,7 @@ export class Judge {
       if (given !== 'none') {
         return this.hideSecret(text, given);
       }
-      const shown = this.text(text, place) ?? this.hide(bytesFromText(text));
+      const shown = this.fieldText(text, place) ?? this.hide(bytesFromText(text));
       return shown === text ? value : shown;
     }
     if (place.depth > maxDepth) {
@@ -200,6 +201,26 @@ export class Judge {
       setProperty(concealed, shownName, this.value(object[name] as JsonValue, field, inner));
     }
     return concealed;
+  }
+
+  /** Like {@link text}, for the text of a field. It is judged only once if no other part of its value matters for it. */
+  private fieldText(text: string, place: Place): string | undefined {
+    const { budget, hidden } = this;
+    const { name, isKubernetes } = place;
+    const standsAlone = this.own.isEmpty && budget >= 0 && isShortEnoughToRemember(text, name) && !mayHaveFields(text);
+    if (!standsAlone || text.length < minSecretText) {
+      return this.text(text, place);
+    }
+    const judged = `${Number(isKubernetes)}${Number(this.options.hidesOpaque === true)}${name.length} ${name}${text}`;
+    if (isKnownAsHarmless(judged)) {
+      return text;
+    }
+    const shown = this.text(text, place);
+    // A text that has used the budget has content of its own, whose verdict depends on the depth and on the limits.
+    if (shown === text && this.budget === budget && this.hidden === hidden && this.own.isEmpty) {
+      rememberAsHarmless(judged);
+    }
+    return shown;
   }
 
   /**
