@@ -1,10 +1,14 @@
 /** Finds the prefixes below which API servers keep their objects. */
 
 import { bytesFromText, textFromBytes } from '../base/bytes';
+import { batchesOf } from '../base/collections';
+import { mapAtOnce } from '../base/concurrency';
 import { prefixRange } from '../base/keyRange';
 import type { KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import { multiRangeLimits } from '../keyspace/keyspaceReader';
 import { listLevel } from '../keyspace/listLevel';
+import { disjointSpans, type Span, subtractSpans } from '../keyspace/spans';
 import { walkValues } from '../keyspace/walkValues';
 import { possibleRegistryOf } from '../kubernetes/registryObjects';
 import type { Registries } from '../kubernetes/registryPath';
@@ -26,8 +30,11 @@ const maxSearchedResources = 10_000;
 const maxParents = 10;
 /** The maximum number of other keys to read, without their values: 20 requests. */
 const maxOtherKeys = 100_000;
+/** The number of keys between two usual registries that are read before any search. */
+const fewKeys = 500;
 /** Together, values of the default maximum size, 1.5 MiB, then fit into one response. */
 const valuesTogether = 32;
+const countsAtOnce = 4;
 
 /** The last two have their resources one level below. */
 const knownDirectories: ReadonlySet<string> = new Set([...knownResources.keys(), 'services', 'ranges']);
@@ -58,12 +65,28 @@ export async function findRegistries(reader: KeyspaceReader, options: SamplingOp
 
 async function findOuterRegistries(reader: KeyspaceReader, options: SamplingOptions): Promise<Registries> {
   const { signal } = options;
+  if (await hasOnlyFewOtherKeys(reader, signal)) {
+    return { found: registryPrefixes, isComplete: true };
+  }
   const known = [...registryPrefixes, ...(await largeRegistries(reader, signal))];
   const { directories, isComplete } = await directoriesWithMarkers(reader, known, options);
   const added = await registriesAmong(reader, directories, signal);
   // Encrypted objects of a namespace with the name `namespaces` look like one.
   const outer = added.filter(prefix => !added.some(other => prefix.startsWith(`${other}/`)));
   return { found: [...known, ...outer], isComplete };
+}
+
+/**
+ * Returns true if one request shows that no key outside of the usual registries can be of an API server. That is so in
+ * most stores, which then need no search.
+ */
+async function hasOnlyFewOtherKeys(reader: KeyspaceReader, signal: AbortSignal | undefined): Promise<boolean> {
+  const usual = disjointSpans(registryPrefixes.map(prefix => bytesFromText(`${prefix}/`)));
+  const requests = subtractSpans([prefixRange(root)], usual).map(span => ({ ...span, keysOnly: true, limit: fewKeys }));
+  const results = await reader.ranges(requests, { signal });
+  return results.every(
+    ({ keyValues, count }) => keyValues.length === count && keyValues.every(({ key }) => !possibleRegistryOf(key)),
+  );
 }
 
 /** Returns the registries inside the usual ones, such as `/registry/east`. */
@@ -148,17 +171,18 @@ export async function registriesAmong(
   prefixes: readonly string[],
   signal?: AbortSignal,
 ): Promise<readonly string[]> {
-  const places = prefixes.flatMap(prefix =>
-    Object.entries(markers).map(([directory, kind]) => ({ prefix, directory, kind })),
+  const possible = prefixes.flatMap(prefix =>
+    Object.entries(markers).map(([directory, kind]) => ({
+      prefix,
+      kind,
+      range: prefixRange(bytesFromText(`${prefix}/${directory}`)),
+    })),
   );
+  const places = possible.length > valuesTogether ? await keepWithKeys(reader, possible, signal) : possible;
   const registries = new Set<string>();
   for (let from = 0; from < places.length; from += valuesTogether) {
     const together = places.slice(from, from + valuesTogether);
-    const requests = together.map(({ prefix, directory }) => ({
-      ...prefixRange(bytesFromText(`${prefix}/${directory}`)),
-      limit: 1,
-      allowsMissingValues: true,
-    }));
+    const requests = together.map(({ range }) => ({ ...range, limit: 1, allowsMissingValues: true }));
     const answers = await reader.ranges(requests, { signal });
     for (const [index, { prefix, kind }] of together.entries()) {
       if (answers[index]?.keyValues.some(keyValue => isOfKind(keyValue, kind))) {
@@ -167,6 +191,18 @@ export async function registriesAmong(
     }
   }
   return [...registries];
+}
+
+/** Counts take far fewer round trips than values, and most directories of an application have no such range. */
+async function keepWithKeys<Place extends { readonly range: Span }>(
+  reader: KeyspaceReader,
+  places: readonly Place[],
+  signal: AbortSignal | undefined,
+): Promise<readonly Place[]> {
+  const requests = places.map(({ range }) => ({ ...range, countOnly: true }));
+  const batches = batchesOf(requests, multiRangeLimits);
+  const counts = (await mapAtOnce(batches, countsAtOnce, batch => reader.ranges(batch, { signal }))).flat();
+  return places.filter((_, index) => counts[index]?.count);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Resolves the parts of a level into its children: many parts in one transaction, several transactions in parallel. */
 
-import { bytesFromText, compareBytes, concatBytes } from '../../base/bytes';
+import { bytesFromText, compareBytes, concatBytes, latin1FromBytes } from '../../base/bytes';
 import { Limiter } from '../../base/concurrency';
 import { EtcdscopeError } from '../../base/errors';
 import type { RangeResult } from '../../base/keyValue';
@@ -12,9 +12,6 @@ import { alwaysRead, endOfChild, groupKeys, isPart } from './level';
 
 /** The number of first keys to read from each piece: enough to distinguish a series of leaves from a directory. */
 const keysToPeek = 4;
-
-/** The maximum number of keys to read from one part at once. */
-const maxKeysRead = 1_000;
 
 /** The maximum number of concurrent transactions, so that one listing does not use a server to capacity. */
 const maxCallsAtOnce = 4;
@@ -178,14 +175,16 @@ function nextSteps(level: Level, items: readonly Item[], max: number): Step[] {
 
 function readStep(level: Level, part: Part, wantedChildren: number): Step {
   const wantedKeys = Math.ceil((wantedChildren * part.count) / part.expected) + 1;
-  const limit = Math.min(part.count, maxKeysRead, Math.max(wantedKeys, alwaysRead));
+  const limit = Math.min(part.count, maxKeysReturned, Math.max(wantedKeys, alwaysRead));
   const reads = [{ key: part.first, rangeEnd: part.rangeEnd, limit }];
   return { part, reads, apply: results => groupResults(level, reads, results) };
 }
 
 function splitStep(level: Level, part: Part): Step {
   const child = childOfKey(level, part.first, part.count);
-  const reads = peek(cutBetweenNames(part, endOfChild(child)));
+  const pieces = cutBetweenNames(part, endOfChild(child));
+  const ends = findEndsOfNumbered(level, child).slice(0, maxRangesTogether - pieces.length);
+  const reads = peek(pieces.flatMap(piece => cutSpan(piece, ends)));
   return {
     part,
     reads,
@@ -198,6 +197,26 @@ function splitStep(level: Level, part: Part): Step {
     },
   };
 }
+
+/**
+ * Returns where the directories would end that differ from a child in one of its last digits, in ascending order.
+ * Otherwise, each of `team-1/` to `team-9/` would take a round trip of its own.
+ */
+function findEndsOfNumbered(level: Level, { key, isLeaf }: LevelChild): readonly Uint8Array[] {
+  const number = isLeaf ? null : /\d{1,3}(?=\D{1,3}$)/.exec(latin1FromBytes(key));
+  if (!number || number.index < level.prefix.length) {
+    return [];
+  }
+  const ends: Uint8Array[] = [];
+  for (let at = number.index; at < number.index + number[0].length; at++) {
+    for (let digit = (key[at] as number) + 1; digit <= nine; digit++) {
+      ends.push(endOfChild(childOfKey(level, key.with(at, digit), 0)));
+    }
+  }
+  return ends.sort(compareBytes);
+}
+
+const nine = 0x39;
 
 function peek(pieces: readonly Span[]): CountedRead[] {
   return pieces.map(piece => ({ ...piece, limit: keysToPeek }));

@@ -108,6 +108,17 @@ describe('listLevel', function () {
     }
   });
 
+  it('finds numbered directories together', async () => {
+    for (const nameOf of [(n: number) => `team-${n}`, (n: number) => `shard${String(n).padStart(4, '0')}`]) {
+      const names = Array.from({ length: 37 }, (_, index) => nameOf(index));
+      const keys = names.flatMap(name => Array.from({ length: 200 }, (_, index) => `/app/${name}/${index}`));
+      const reader = new MemoryReader(keys);
+      const { children } = await listLevel(reader, bytesFromText('/app/'));
+      assert.deepEqual(children.map(brief).sort(), names.map(name => `directory "${name}" 200`).sort());
+      assert.ok(reader.work.calls <= 5, `${reader.work.calls} calls`);
+    }
+  });
+
   it('separates names that begin alike in one more walk over their keys', async () => {
     const names = ['worker-a', 'worker-h', 'worker-p', 'worker-z', 'workerA', 'workerZ', 'workers1', 'workers5'];
     const keys = names.flatMap(name => Array.from({ length: 5_000 }, (_, index) => `/${name}/${index}`));

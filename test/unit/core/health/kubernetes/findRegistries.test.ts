@@ -29,6 +29,13 @@ describe('finding the API servers of a store', () => {
     assert.deepEqual(await findRegistries(usual), { found: registryPrefixes, isComplete: true });
   });
 
+  it('finds one among hundreds of directories of an application, without a call for each few of them', async () => {
+    const keys = Array.from({ length: 900 }, (_, index) => `/apps/service-${index}/config`);
+    const reader = readerOf(...keys, '/apps/service-777/namespaces/default');
+    assert.deepEqual((await findRegistries(reader)).found, [...registryPrefixes, '/apps/service-777']);
+    assert.ok(reader.work.calls <= 30, `${reader.work.calls} calls`);
+  });
+
   it('finds those with a prefix of their own by their namespaces, in one more call', async () => {
     const reader = readerOf(
       '/tenant-a/namespaces/default',
