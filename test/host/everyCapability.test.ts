@@ -1,50 +1,26 @@
 /** Asks every reading capability the same question in each front end that offers it, and compares the answers. */
+
 import assert from 'node:assert/strict';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
-import { maxBytes, tools } from '#agents/toolList';
 import type { AnyCapability, Sources } from '#capabilities/capability';
-import { optionName } from '#capabilities/commandText';
 import { type CapabilityName, capabilities, capabilityNames } from '#capabilities/index';
 import { defaultLimit } from '#capabilities/listed';
 import { bytesFromText } from '#core/base/bytes';
 import { prefixRange } from '#core/base/keyRange';
 import { openSnapshot } from '#core/snapshot/openSnapshot';
-import { commandList } from '#manifest/commandList';
-import { type CommandName, commands } from '#manifest/commands';
-import type { AnyReport } from '#report/reportView';
-import { textOfReport } from '#report/writers/reportText';
-import { runCommandLine } from '#test/support/commandLine';
-import { assertIncludes, eventually } from '#test/support/eventually';
+import { commands } from '#manifest/commands';
+import { assertIncludes } from '#test/support/eventually';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { snapshotEntry } from '#vscode/backups/snapshotEntry';
+import { askAgent, askTerminal, askWindow, type Question, type Subject } from './askFrontEnds';
 import { patience, setThresholds } from './health/thresholds';
 import { scriptDialogs } from './scriptedDialogs';
-import { shownListRows, shownReport } from './shownParts';
 import { closeEditors, startTestCluster, type TestCluster } from './testCluster';
 import { setAgentAccess, setConnections, untilConnected } from './testConnections';
-
-interface Question {
-  readonly input?: Readonly<Record<string, string | number | object>>;
-  /** The command of VS Code. By default, the one with the title of the capability. */
-  readonly command?: CommandName;
-  /** What the command is called on, besides the connection. */
-  readonly target?: object;
-  /** The labels or descriptions that are chosen in its lists. */
-  readonly picks?: readonly string[];
-  /**
-   * What differs between two answers about a live cluster: the `numbers` that it measures, or also its `rows`. Those of
-   * a history depend on the times of writes, which only a window has observed.
-   */
-  readonly varies?: 'numbers' | 'rows' | undefined;
-  /** The title of a section that only the tab adds. */
-  readonly extraSection?: string;
-  /** True if a terminal prints two headlines, of which a tab makes one. Only the first one is compared. */
-  readonly hasTwoHeadlines?: boolean;
-}
 
 const deployment = '/registry/deployments/analytics/collector';
 const deployments = '/registry/deployments/';
@@ -84,42 +60,6 @@ const listQuestions = ({
   },
   'snapshot schedule': { input: { system: 'cron' } },
 });
-
-/** What VS Code shows in a separate view, in an editor or in a file, instead of a report. */
-const withoutReport: readonly CapabilityName[] = [
-  'members',
-  // sameAnswers.test.ts compares its rows.
-  'diff',
-  // integration/browse/liveTable.test.ts compares its table.
-  'get',
-  'list',
-  // history/historyPage.test.ts compares the lines of these two.
-  'history',
-  'deleted',
-  'locks',
-  'search',
-  'blame',
-  'wal',
-  'watch',
-  'export',
-  'manifests',
-  'snapshot schedule',
-  'lease list',
-];
-
-/** One source, as each front end names it. */
-interface Subject {
-  readonly connectionId: string;
-  readonly options: readonly string[];
-  /** The argument of a command of VS Code, if that is not the connection. */
-  readonly target?: vscode.Uri;
-  /** A revision that is not compacted. */
-  readonly earlierRevision?: string;
-  readonly isLive?: boolean;
-  readonly isCorrupted?: boolean;
-  /** The path of a truncated audit log that belongs to it. */
-  readonly auditLog?: string;
-}
 
 const subjectsByNeed = {
   keyspace: ['a cluster', 'a snapshot with a truncated audit log', 'a corrupted snapshot'],
@@ -336,101 +276,6 @@ function assertSameLines(frontEnd: string, lines: readonly string[], inTerminal:
     own.filter(line => !others.includes(line)).map(line => `\n  only in the ${place}: ${line}`);
   const differences = [...onlyIn(frontEnd, lines, inTerminal), ...onlyIn('terminal', inTerminal, lines)];
   assert.deepEqual(lines, inTerminal, differences.slice(0, 20).join('') || `The ${frontEnd} has a different order.`);
-}
-
-async function askTerminal(
-  name: CapabilityName,
-  { input: { fields }, usesAuditLog }: AnyCapability,
-  { input = {} }: Question,
-  { options, auditLog }: Subject,
-): Promise<{ readonly text: string; readonly gaps: readonly string[] }> {
-  const words = Object.entries(input).map(([field, value]) =>
-    fields[field]?.isArgument
-      ? String(value)
-      : `${optionName(field)}=${typeof value === 'object' ? JSON.stringify(value) : value}`,
-  );
-  const args = [
-    ...name.split(' '),
-    ...words,
-    ...options,
-    ...(usesAuditLog && auditLog ? ['--audit-log', auditLog] : []),
-  ];
-  // With a file for its output, a command prints the gaps on the error stream, one in each line.
-  const out = join(temporaryFolder(), 'answer.txt');
-  const { code, stderr } = await runCommandLine([...args, '-o', 'table', '--out', out]);
-  assert.notEqual(code, 2, stderr);
-  const text = await readFile(out, 'utf8');
-  return { text, gaps: stderr.split('\n').filter(line => line !== '' && text.includes(line)) };
-}
-
-/** Returns undefined if agents cannot ask it. */
-async function askAgent(
-  name: CapabilityName,
-  { input }: Question,
-  { connectionId }: Subject,
-): Promise<string | undefined> {
-  const tool = Object.keys(tools).find(each => tools[each]?.choices.includes(name));
-  if (tool === undefined || connectionId === '') {
-    return undefined;
-  }
-  const { content } = await vscode.lm.invokeTool(tool, {
-    input: { ...input, connection: connectionId, what: name, maxBytes },
-    toolInvocationToken: undefined,
-  });
-  const answer = content.map(part => (part as vscode.LanguageModelTextPart).value).join('');
-  return /\n<data-\w+>\n(.*)\n<\/data-/s.exec(answer)?.[1] ?? assert.fail(answer);
-}
-
-/** Returns the text of the tab; undefined if VS Code has no report for it. */
-async function askWindow(
-  name: CapabilityName,
-  { title }: AnyCapability,
-  { command = findCommand(title), target, picks = [] }: Question,
-  subject: Subject,
-): Promise<string | undefined> {
-  if (withoutReport.includes(name)) {
-    return undefined;
-  }
-  scriptDialogs({
-    pick: async (items: readonly vscode.QuickPickItem[]) =>
-      items.find(({ label, description = '' }) => picks.includes(label) || picks.includes(description)) ??
-      assert.fail(items.map(({ label }) => label).join(', ')),
-    input: async () => undefined,
-  });
-  const id = commands[command ?? assert.fail(`No command has the title ${title}.`)];
-  await vscode.commands.executeCommand(id, subject.target ?? { connectionId: subject.connectionId, ...target });
-  const view = await eventually(`the tab of ${name}`, () => {
-    const shown = shownReport() ?? assert.fail('No report is shown.');
-    assert.equal(shown.progress, undefined);
-    return shown;
-  });
-  return textOfReport(await withListAsTable(withWholeDetail(view)));
-}
-
-/** A tab shows the later sentences of a verdict at the end of the page. A terminal prints them below the headline. */
-function withWholeDetail(view: AnyReport): AnyReport {
-  const last = view.sections.at(-1);
-  if (last?.title !== 'About This Result') {
-    return view;
-  }
-  const detail = [view.verdict.detail, ...(last.text ?? [])].join(' ');
-  return { ...view, verdict: { ...view.verdict, detail }, sections: view.sections.slice(0, -1) };
-}
-
-function findCommand(title: string): CommandName | undefined {
-  const names = Object.keys(commandList) as (keyof typeof commandList)[];
-  return names.find(name => commandList[name].title.replace(/…$/, '') === title);
-}
-
-/** A page asks for the rows of a list that are on the screen. */
-async function withListAsTable(view: AnyReport): Promise<AnyReport> {
-  const { list } = view.sections.find(section => section.list) ?? {};
-  if (!list) {
-    return view;
-  }
-  const rows = (await shownListRows()).map(row => list.columns.map(({ id }) => [String(row[id])]));
-  const table = { head: list.columns.map(({ label }) => [label]), rows };
-  return { ...view, sections: view.sections.map(section => (section.list ? { ...section, table } : section)) };
 }
 
 /** The next steps are commands in a terminal, and buttons in a tab. */

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { format } from 'node:util';
 import { takeCoverage } from 'node:v8';
 import Mocha from 'mocha';
@@ -41,17 +41,19 @@ async function runSuites(): Promise<number> {
     color: process.env.ETCDSCOPE_COLOR === '1',
     grep: process.env.ETCDSCOPE_GREP || undefined,
   });
-  const chosen = process.env.ETCDSCOPE_HOST_FILES;
-  const files = readdirSync(__dirname, { recursive: true, encoding: 'utf8' }).filter(name =>
-    chosen ? chosen.split(',').includes(basename(name)) : name.endsWith('.test.js'),
-  );
+  const files = process.env.ETCDSCOPE_HOST_FILES ? process.env.ETCDSCOPE_HOST_FILES.split(delimiter) : listAllFiles();
   if (files.length === 0) {
     throw new Error('No host test was found.');
   }
   for (const file of files.sort()) {
-    mocha.addFile(join(__dirname, file));
+    mocha.addFile(file);
   }
   return await new Promise<number>(resolve => mocha.run(resolve));
+}
+
+function listAllFiles(): string[] {
+  const names = readdirSync(__dirname, { recursive: true, encoding: 'utf8' });
+  return names.filter(name => name.endsWith('.test.js')).map(name => join(__dirname, name));
 }
 
 function printMarked(...values: unknown[]): void {

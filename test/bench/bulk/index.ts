@@ -1,22 +1,27 @@
 /**
- * Writes, lists and watches many keys of an application with the command line, on a real etcd and with two sets of data.
+ * Writes, lists and watches many keys of an application with the command line and in VS Code, on a real etcd and with two sets of data.
  *
  *   npm run bench -- bulk [part] [keys] [rounds] [--beside FOLDER]
  *
  * By default, it measures all parts with 20,000 keys, in three rounds. The writes go over a link of 80 ms.
  */
+
 import { startEtcd } from '#test/support/etcd/index';
 import { startTcpProxy } from '#test/support/tcpProxy';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 import { dataSets } from './dataSets';
 import { measureFolders, measureMemory, measureReads, measureWatch } from './reads';
+import { measureRoundTrips } from './roundTrips';
 import { Setting } from './setting';
+import { measureTable } from './table';
 import { measureWrites } from './writes';
 
 const parts = {
   writes: measureWrites,
   reads: measureReads,
+  table: measureTable,
   watch: measureWatch,
+  roundTrips: measureRoundTrips,
   memory: measureMemory,
   folders: measureFolders,
 };
@@ -28,7 +33,7 @@ export async function run([wanted = 'all', keys = '20000', rounds = '3']: readon
   }
   for (const [name, measure] of chosen) {
     for (const set of dataSets) {
-      const link = name === 'writes' ? await startTcpProxy(0) : undefined;
+      const link = name === 'writes' || name === 'roundTrips' ? await startTcpProxy(0) : undefined;
       const distant = link && `http://127.0.0.1:${link.port}`;
       const etcd = await startEtcd({ quota: 8 * 1024 ** 3, ...(distant && { advertise: () => distant }) });
       try {

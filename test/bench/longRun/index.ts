@@ -1,6 +1,6 @@
 /**
- * How fast the heap of the extension host grows while a directory of 140 Pods is expanded and Pods come and go, and how
- * soon a change shows.
+ * How fast the heaps of the extension host and of the window grow while a directory of 140 Pods is expanded and Pods come
+ * and go, and how soon a change shows. Each sample is also printed to standard error.
  *
  *   npm run bench -- longRun [writes per second] [seconds] [--beside FOLDER]
  */
@@ -9,7 +9,7 @@ import assert from 'node:assert/strict';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Page } from 'playwright-core';
+import type { CDPSession, Page } from 'playwright-core';
 import { bytesFromText } from '#core/base/bytes';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
@@ -70,12 +70,17 @@ async function measure(extension: string, rate: number, seconds: number) {
     // Deleted rows stay for a minute, and the code is still being optimized.
     await sleep(90_000);
     const heaps: (readonly [time: number, bytes: number])[] = [];
+    const windowHeaps: (readonly [time: number, bytes: number])[] = [];
     const delays: number[] = [];
+    const session = await page.context().newCDPSession(page);
     for (const end = Date.now() + seconds * 1000; Date.now() < end; await sleep(15_000)) {
       await rm(heapFile, { force: true });
       const readHeap = () => readFile(heapFile, 'utf8').catch(() => '');
       const bytes = await eventually('the heap', async () => (await readHeap()) || assert.fail());
+      const inWindow = await readWindowMemory(session);
       heaps.push([Date.now() / 1000, Number(bytes)]);
+      windowHeaps.push([Date.now() / 1000, inWindow.bytes]);
+      console.error(JSON.stringify({ second: Math.round(process.uptime()), bytes: Number(bytes), inWindow }));
       delays.push(await timeNewRow(page, store, `a-${delays.length}`));
     }
     churn.abort();
@@ -83,7 +88,7 @@ async function measure(extension: string, rate: number, seconds: number) {
     delays.sort((a, b) => a - b);
     return {
       bytesPerSecond: Math.round(fitSlope(heaps)),
-      megabytes: heaps.map(([, bytes]) => Math.round(bytes / 1e5) / 10).join(' '),
+      windowBytesPerSecond: Math.round(fitSlope(windowHeaps)),
       medianDelay: delays[delays.length >> 1],
       maxDelay: delays.at(-1),
     };
@@ -93,6 +98,14 @@ async function measure(extension: string, rate: number, seconds: number) {
     store.close();
     await etcd.stop();
   }
+}
+
+/** Returns what the window keeps after a collection: its scripts' objects and the browser's, and its elements. */
+async function readWindowMemory(session: CDPSession) {
+  await session.send('HeapProfiler.collectGarbage');
+  const { usedSize, embedderHeapUsedSize, backingStorageSize } = await session.send('Runtime.getHeapUsage');
+  const { nodes, jsEventListeners } = await session.send('Memory.getDOMCounters');
+  return { bytes: usedSize + embedderHeapUsedSize + backingStorageSize, usedSize, nodes, listeners: jsEventListeners };
 }
 
 async function writeProbe(folder: string, heapFile: string): Promise<string> {

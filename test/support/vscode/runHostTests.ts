@@ -8,7 +8,7 @@
  */
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { repositoryRoot } from '../repositoryRoot';
 import { writeSuiteReport } from '../suiteReport';
@@ -44,7 +44,7 @@ async function main(): Promise<void> {
         ...process.env,
         ETCDSCOPE_HOST_EXTENSION: packaged ? 'packaged' : 'development',
         ETCDSCOPE_GREP: grep,
-        ETCDSCOPE_HOST_FILES: files.map(name => basename(name)).join(),
+        ETCDSCOPE_HOST_FILES: files.map(name => resolve(name)).join(delimiter),
       },
     };
     const runner = usesDesktop ? runInDesktop : runInServer;
