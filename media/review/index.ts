@@ -183,9 +183,9 @@ function take(next: ReviewRowsView): void {
 /** A row has room for one line. This has all of its text. */
 function showDetails(): void {
   const row = findActive();
-  const help = l10n.t(
-    'Space ticks a row, Enter shows its values before and after, and the arrow keys show its fields.',
-  );
+  const help = rows.some(({ canTick }) => canTick)
+    ? l10n.t('Space ticks a row, Enter shows its values before and after, and the arrow keys show its fields.')
+    : l10n.t('Enter shows the values of a row before and after, and the arrow keys show its fields.');
   setText(details, row ? [row.key, row.hazard, row.words].filter(Boolean).join(' · ') : help);
   details.classList.toggle('muted', !row);
 }

@@ -10,7 +10,7 @@ export function tooLargeSentence(name: string, maxBytes: number, purpose?: strin
   const refusal = l10n.t('{0} is too large: the limit is {1}.', name, bytesText(maxBytes));
   switch (purpose) {
     case 'keys':
-      return `${refusal} ${l10n.t('Only a file in the JSON Lines of an export can be larger, and not in a pipe.')}`;
+      return `${refusal} ${l10n.t('An export in JSON Lines can have any size, if you give it as a file instead of through a pipe.')}`;
     case 'listOfKeys':
       return `${refusal} ${l10n.t('Split the list, and run the command for each part.')}`;
     case 'value':

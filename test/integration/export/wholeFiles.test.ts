@@ -218,7 +218,7 @@ describe('an exported file', function () {
   it('is refused by its size, with the limit and a way out', async () => {
     // The files are sparse. If their zero bytes were read, the refusal would be that they are not text.
     for (const [start, mebibytes, refusal] of [
-      ['{"header":{},"kvs":[', 257, /the limit is 256 MiB.*Only a file in the JSON Lines of an export/],
+      ['{"header":{},"kvs":[', 257, /the limit is 256 MiB.*An export in JSON Lines can have any size/],
       ['/a: 1\n', 9, /larger than 8 MiB.*Convert it to JSON/],
     ] as const) {
       await writeFile(path('large'), start.repeat(1000));

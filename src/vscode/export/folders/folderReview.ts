@@ -22,7 +22,7 @@ import { throwIfUnanswered } from '#core/base/errors';
 import type { CallOptions } from '#core/base/keyValue';
 import { findProject, type Project } from '#core/folders/projectFile';
 import { quoted } from '#report/keyInput';
-import { keysText, numberText, shortened } from '#report/messageText';
+import { keysText, shortened } from '#report/messageText';
 import { connectedCluster } from '../../shared/connections/connectedSource';
 import { showInformationMessage, showWarningMessage } from '../../shared/dialogs/dialogs';
 import { partOfRows, type Review, type ReviewRow, secretHazard } from '../../shared/review/review';
@@ -136,7 +136,7 @@ function nameEffect(ticked: readonly ReviewRow[], cluster: string): string {
   }
   return deleted === ticked.length
     ? l10n.t('Delete {0} in {1}', keysLabel(deleted), cluster)
-    : l10n.t('Write {0} to {1}, and Delete {2}', written, cluster, numberText(deleted));
+    : l10n.t('Write {0} to {1} and Delete {2}', written, cluster, keysLabel(deleted));
 }
 
 function hasUnsavedFiles(folder: string): boolean {

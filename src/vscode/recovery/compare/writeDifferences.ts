@@ -10,7 +10,7 @@ import { copiedStates } from '#capabilities/keys/shared/plans';
 import { type Comparison, type ComparisonRequest, mappingFrom, partOfRestoration } from '#capabilities/recovery/index';
 import type { CallOptions } from '#core/base/keyValue';
 import { namesOf, quoted } from '#report/keyInput';
-import { numberText, shortened } from '#report/messageText';
+import { shortened } from '#report/messageText';
 import { connectedCluster, connectedSource } from '../../shared/connections/connectedSource';
 import { type ChosenChange, partOfRows, type ReviewRow } from '../../shared/review/review';
 import type { Services } from '../../shared/services';
@@ -34,8 +34,8 @@ export function nameWriting({ arePlaces, request, right }: Comparison, ticked: r
     return deleteLabel(deleted);
   }
   return arePlaces
-    ? l10n.t('Copy {0} to {1}, and Delete {2}', written, place, numberText(deleted))
-    : l10n.t('Restore {0}, and Delete {1}', written, numberText(deleted));
+    ? l10n.t('Copy {0} to {1} and Delete {2}', written, place, keysLabel(deleted))
+    : l10n.t('Restore {0} and Delete {1}', written, keysLabel(deleted));
 }
 
 function hasOneCluster({ left, right }: ComparisonRequest): boolean {
