@@ -124,7 +124,7 @@ export const commandGroups: ReadonlyMap<string, readonly string[]> = new Map(
 const commandsByGuide: { readonly [Name in Guide]?: readonly string[] } = {
   agents: ['mcp'],
   backUp: ['snapshot'],
-  changeKeys: ['put', 'delete'],
+  changeKeys: ['put', 'delete', 'edit', 'copy', 'move'],
   checkHealth: ['health', 'members', 'load'],
   connect: ['connections'],
   emergency: ['diagnose'],
@@ -136,6 +136,7 @@ const commandsByGuide: { readonly [Name in Guide]?: readonly string[] } = {
   leases: ['lease', 'locks'],
   manageUsers: ['access'],
   prepareUpgrade: ['upgrade-check'],
+  plans: ['replace', 'revert'],
   rebuild: ['snapshot rebuild'],
   replaceMember: ['member', 'move-leader'],
   restoreBackup: ['repair', 'snapshot restore-plan'],

@@ -24,6 +24,7 @@ export const guidePages = {
   agents: 'reference/agents.md',
   commandLine: 'reference/command-line.md',
   leases: 'reference/leases.md',
+  plans: 'reference/plans.md',
   rebuild: 'reference/rebuild.md',
   search: 'reference/search.md',
   index: 'README.md',
