@@ -4,7 +4,7 @@
 import { sumOf } from '#core/base/collections';
 
 /** Text in which each character takes one column: ASCII, and the symbols of our reports. */
-const narrowText = /^[ -~·×…→✓✕•▲○]*$/;
+const narrowText = /^[ -~·×…→✓✕•▲○–›≈≥]*$/;
 
 /** On Node 20, the time of string-width grows faster than the length of a text, and a key can have a megabyte. */
 const pieces = /.{1,256}/gsu;

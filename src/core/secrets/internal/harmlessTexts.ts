@@ -5,9 +5,9 @@
 
 import { copiedText } from '../../base/memory';
 
-const maxRemembered = 2000;
-/** Characters of a text, together with its circumstances. */
-const maxLength = 300;
+const maxRemembered = 5000;
+/** Characters of a text, together with the name of its field. */
+export const maxRememberedLength = 300;
 
 const remembered = new Set<string>();
 
@@ -22,8 +22,4 @@ export function rememberAsHarmless(judged: string): void {
   }
   // Without a copy, a text would keep the whole value from which it was cut in memory.
   remembered.add(copiedText(judged));
-}
-
-export function isShortEnoughToRemember(text: string, name: string): boolean {
-  return text.length + name.length <= maxLength;
 }

@@ -14,7 +14,7 @@ import { mentionsSecret } from '../secretNames';
 import { hiddenMark } from '../secretText';
 import { endsWithSecret, hasApplicationSecret, isSecretByContext, isSettingOfSection } from './applicationForms';
 import { credentialsIn, hasCredential, isEncodedCredential } from './credentials';
-import { isKnownAsHarmless, isShortEnoughToRemember, rememberAsHarmless } from './harmlessTexts';
+import { isKnownAsHarmless, maxRememberedLength, rememberAsHarmless } from './harmlessTexts';
 import { isHelmConfigMap } from './helmRelease';
 import { hideCredentials } from './hideCredentials';
 import { maskFile } from './maskFile';
@@ -111,6 +111,7 @@ export class Judge {
   private budget: number;
   /** The texts that were read as configuration files. Undefined for a text that is not one. */
   private readonly files = new Map<string, ConfigurationFile | undefined>();
+  private unpackedTexts = 0;
   private charactersToRead = 2 * maxReadAtOnce;
 
   constructor(
@@ -203,21 +204,24 @@ export class Judge {
     return concealed;
   }
 
-  /** Like {@link text}, for the text of a field. It is judged only once if no other part of its value matters for it. */
+  /** Like {@link text}, for the text of a field. A short one that is harmless is judged only once. */
   private fieldText(text: string, place: Place): string | undefined {
-    const { budget, hidden } = this;
     const { name, isKubernetes } = place;
-    const standsAlone = this.own.isEmpty && budget >= 0 && isShortEnoughToRemember(text, name) && !mayHaveFields(text);
-    if (!standsAlone || text.length < minSecretText) {
+    const isShort = text.length >= minSecretText && text.length + name.length <= maxRememberedLength;
+    // A copy of a secret is harmless in a value that does not have the secret.
+    if (!isShort || mayHaveFields(text) || this.own.isIn(text)) {
       return this.text(text, place);
     }
     const judged = `${Number(isKubernetes)}${Number(this.options.hidesOpaque === true)}${name.length} ${name}${text}`;
-    if (isKnownAsHarmless(judged)) {
+    const budgetAfter = this.budget - findCostOfWords(text);
+    if (budgetAfter >= 0 && isKnownAsHarmless(judged)) {
+      this.budget = budgetAfter;
       return text;
     }
+    const { unpackedTexts } = this;
     const shown = this.text(text, place);
-    // A text that has used the budget has content of its own, whose verdict depends on the depth and on the limits.
-    if (shown === text && this.budget === budget && this.hidden === hidden && this.own.isEmpty) {
+    // The verdict on packed content also depends on its depth, on the limits, and on the secrets around it.
+    if (shown === text && this.unpackedTexts === unpackedTexts) {
       rememberAsHarmless(judged);
     }
     return shown;
@@ -241,7 +245,7 @@ export class Judge {
         return text;
       }
     }
-    this.budget -= costOfWord * (text.match(/[A-Za-z\d]{16,}/g)?.length ?? 0);
+    this.budget -= findCostOfWords(text);
     if (this.budget < 0 || namesSecretKind(text)) {
       return undefined;
     }
@@ -307,8 +311,12 @@ export class Judge {
     if (isTooLarge || (this.budget < 0 && (isJson || layers.length > 0))) {
       return 'unreadable';
     }
-    const decoded = layers.length > 0 || isJson ? this.reader.decodeValue(content, content) : undefined;
-    return layers.length > 0 || decoded?.object !== undefined ? decoded : undefined;
+    if (layers.length === 0 && !isJson) {
+      return undefined;
+    }
+    this.unpackedTexts++;
+    const decoded = this.reader.decodeValue(content, content);
+    return layers.length > 0 || decoded.object !== undefined ? decoded : undefined;
   }
 
   /** Returns true if nothing in the content of a text would be hidden. */
@@ -365,6 +373,10 @@ const minSecretText = 4;
 /** What is taken from the budget for a word that can be a token, and for a text that is unpacked. */
 const costOfWord = 32;
 const minCostOfUnpacking = 256;
+function findCostOfWords(text: string): number {
+  return costOfWord * (text.match(/[A-Za-z\d]{16,}/g)?.length ?? 0);
+}
+
 /** A longer list of secrets is replaced as a whole. */
 const maxListed = 100;
 

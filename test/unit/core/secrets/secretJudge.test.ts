@@ -50,6 +50,18 @@ function inReport(key: string, before: unknown, after: unknown): string {
 }
 
 describe('the judge of what is secret', () => {
+  it('hides a text that was harmless in an earlier value, if this one has it as a secret', async () => {
+    const file = JSON.stringify({ note: secret });
+    assert.match(await forAgent('/app/a', { note: secret, file }), new RegExp(secret));
+    assert.doesNotMatch(await forAgent('/app/b', { note: secret, file, password: secret }), new RegExp(secret));
+  });
+
+  it('hides a text that was harmless under a different name', async () => {
+    const digest = '9f86d081884c7d659a2feaa0c55ad015';
+    assert.match(await forAgent('/app/a', { checksum: digest }), new RegExp(digest));
+    assert.doesNotMatch(await forAgent('/app/a', { note: digest }), new RegExp(digest));
+  });
+
   const names =
     `DB_PASS dbPass DB_PWD access_key dsn authorization ENCRYPTION_KEY SIGNING_KEY RAILS_MASTER_KEY STRIPE_KEY requirepass bindPW
     client_key client-key-data tls.key hmac_key device_code auth TS_AUTHKEY REDISPASS LDAPPass AESKey privkey db_pass_prod PASSCODE`.split(
