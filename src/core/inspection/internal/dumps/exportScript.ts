@@ -5,7 +5,10 @@ import { type ExportGap, exportHeaders } from '../../keyDump';
 /** bash runs the commands of a group recursively, and crashes if one group has too many. */
 const keysInGroup = 1000;
 
-/** Writes the lines of a bash script that stores keys with etcdctl. */
+/**
+ * Writes the lines of a bash script that stores keys with etcdctl. It reads each key with its value, because etcd 3.7 omits
+ * the lease from a read of keys only.
+ */
 export class ExportScript {
   readonly header = `${exportHeaders.script} with etcdctl. Run it with bash: etcdscope cannot import it.
 { # bash reads up to the matching brace before it runs anything, so a script that is cut off writes no key.
@@ -18,7 +21,7 @@ set -euo pipefail
 unset ETCDCTL_WRITE_OUT
 is_free() {
   [ "\${OVERWRITE_LEASED:-}" != 1 ] || return 0
-  fields=$(etcdctl get --keys-only --write-out=fields -- "$1") || exit
+  fields=$(etcdctl get --write-out=fields -- "$1") || exit
   [[ $fields =~ $'\\n"Lease" : '[^0] ]] || return 0
   printf 'Not written, because it has a lease: %q\\n' "$1" >&2
   failed=1
