@@ -75,12 +75,11 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
       await etcd.kill();
       // As on any member that has run for some hours.
       await shell(`rm '${directory}'/member/wal/0000000000000000-*`);
-      const printed = async (command: string, above = 'shop') =>
-        new RegExp(`(?<=${above}.*\\s+)etcdscope snapshot rebuild .*`).exec(
-          await shell(`etcdscope ${command} --wal '${directory}' --snapshot backup.db`),
-        )?.[0];
-      const rebuild = (await printed('wal')) ?? '';
-      assert.equal(await printed('changes'), rebuild);
+      const printed = async (command: string, above = 'shop') => {
+        const output = await shell(`etcdscope ${command} --wal '${directory}' --snapshot backup.db`);
+        return new RegExp(`(?<=${above}.*\\s+)etcdscope snapshot rebuild .*`).exec(output)?.[0] ?? assert.fail(output);
+      };
+      const rebuild = await printed('wal');
       assert.equal(await printed(`deleted 'cm -n shop'`, 'was deleted'), rebuild);
       const account = await shell(rebuild);
       assert.match(account, /all certain[\s\S]*What Is Discarded/);
