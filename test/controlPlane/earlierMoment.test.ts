@@ -86,7 +86,7 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
       const next = /etcdscope snapshot restore-plan .*/.exec(account)?.[0].replace('SYSTEM', 'systemd');
       const plan: ReportView = JSON.parse(await shell(`${next} --data-directory '${directory}' -o json`));
       for (const { title, commands = [] } of plan.sections) {
-        await shell(commands.join('\n'));
+        await shell(commands.join('\n').replaceAll('NODE_ADDRESS', '127.0.0.1'));
         if (title.endsWith('Start with the restored data')) {
           await etcd.restart();
         }

@@ -53,7 +53,9 @@ const measures: Partial<CheckMeasures> = {
 };
 
 function describeCheck(id: CheckId): readonly string[] {
-  const member = { memberId: '2', name: 'cp-2', status: 'critical' } as const;
+  // A member that has never started is known only by its peer URL.
+  const details = id === 'unstartedMembers' ? { details: ['https://10.0.0.2:2380'] } : {};
+  const member = { memberId: '2', name: 'cp-2', status: 'critical', ...details } as const;
   const check = { ...sampleCheck(id, 'critical', [member]), ...(measures[id] && { measured: measures[id] }) };
   const [view] = checkViews(sampleResult([check as HealthCheck]), wording);
   if (!view) {
