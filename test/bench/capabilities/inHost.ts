@@ -61,6 +61,9 @@ async function fill(endpoint: string, objects: number): Promise<string> {
   return since;
 }
 
+/** The first run of a command writes its code cache. */
+const cachedCommands = new Set<CapabilityName>();
+
 async function measure(name: CapabilityName, question: Question, link: TcpProxy, connectionId: string) {
   const capability = await capabilities[name]();
   const words = listWords(name, capability, question.input ?? {});
@@ -72,9 +75,14 @@ async function measure(name: CapabilityName, question: Question, link: TcpProxy,
     });
     return answer === undefined ? undefined : Math.round(milliseconds);
   };
-  const bytesBefore = link.answeredBytes;
   const program = join(repositoryRoot, 'dist/etcdscope.mjs');
-  const { milliseconds } = await measureNode(program, ...words, `--endpoints=http://127.0.0.1:${link.port}`);
+  const runInTerminal = () => measureNode(program, ...words, `--endpoints=http://127.0.0.1:${link.port}`);
+  if (!cachedCommands.has(name)) {
+    cachedCommands.add(name);
+    await runInTerminal();
+  }
+  const bytesBefore = link.answeredBytes;
+  const { milliseconds } = await runInTerminal();
   const kilobytesRead = Math.round((link.answeredBytes - bytesBefore) / 1000);
   const agent = await time(() => askAgent(name, question, subject));
   const tab = await time(() => askWindow(name, capability, question, subject));

@@ -201,7 +201,11 @@ describe('a tree that follows what others write', () => {
   });
 
   it('watches only the Secrets while the rows of keys are collapsed', async () => {
-    await clickRow(treeRow(workbench().page, 'pods'));
+    const { page } = workbench();
+    // These redraw their parents after the reload, and VS Code can drop the event of a row that it is redrawing.
+    await treeRow(page, 'secrets').getByText('1 in plaintext').waitFor();
+    await treeRow(page, 'chec…x7k2p').getByText('CrashLoopBackOff').waitFor();
+    await clickRow(treeRow(page, 'pods'));
     await eventually('the watch to end', async () => assert.equal(await watchersOf(etcd), 1));
   });
 });
