@@ -5,16 +5,19 @@
  *
  * Both are released by creating the view again. The new one is created before the old one is disposed, so the window
  * keeps its list, with the expanded rows, the selection and the scroll position.
+ *
+ * That must be rare. For each view, the window keeps the rows that it had last, about 90 kB for 150 of them, until it is
+ * closed (the setter of `dataProvider` in src/vs/workbench/browser/parts/views/treeView.ts).
  */
 
 import * as vscode from 'vscode';
 import { type Disposable, DisposableOwner, DisposableStore } from '#core/base/disposable';
 import { Emitter } from '#core/base/emitter';
 
-/** The number of drawn items after which the view is renewed as soon as the user does not use it: about 1 MB. */
-const maxItemsWhileIdle = 5000;
-/** The number after which it is renewed in any case: about 4 MB. For a moment, a menu then finds no row. */
-const maxItems = 20_000;
+/** The number of drawn items after which the view is renewed as soon as the user does not use it: about 11 MB. */
+const maxItemsWhileIdle = 50_000;
+/** The number after which it is renewed in any case: about 22 MB. For a moment, a menu then finds no row. */
+const maxItems = 100_000;
 
 /** Milliseconds after which a new view has heard from the window whether it is visible. */
 const registrationTime = 5000;
