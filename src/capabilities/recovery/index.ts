@@ -15,7 +15,6 @@ export { type DiffInput, diffCapability } from './compare/diffCapability';
 export { differenceLines, type ListedDifference } from './compare/differenceList';
 export { describeLeaseChange, kindText } from './compare/kindText';
 export type { Differences } from './compare/selectDifferences';
-export { largestDirectories } from './compare/selectDifferences';
 export { findMomentBefore } from './deleted/deletedKeyList';
 export { type DeletedKeys, describeRow, type KeysOfSource } from './deleted/deletedReport';
 export { countKeys, describeDoubt } from './deleted/deletedVerdict';

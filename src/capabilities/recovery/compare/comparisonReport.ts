@@ -11,7 +11,7 @@ import type { Comparison } from './comparison';
 import { hasTwoPrefixes, type Side } from './comparisonRequest';
 import { type ListedDifference, maxListed } from './differenceList';
 import { describeLeaseChange, kindText } from './kindText';
-import { type Counts, type Differences, largestDirectories, maxDirectories } from './selectDifferences';
+import { type Counts, type Differences, maxDirectories } from './selectDifferences';
 
 /** With fewer differences, their list is clearer than one of their groups. */
 const minForGroups = 30;
@@ -99,7 +99,7 @@ export function describeCounts(comparison: Comparison, counts: Counts): string {
 }
 
 function directorySection(differences: Differences): ReportSection {
-  const directories = largestDirectories(differences);
+  const { directories } = differences;
   return {
     title: directories.length < maxDirectories ? l10n.t('Directories') : l10n.t('Largest Directories'),
     // A terminal cannot fold the namespaces, and two summaries would push the keys off the screen.

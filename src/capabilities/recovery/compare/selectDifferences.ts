@@ -31,6 +31,8 @@ export interface Differences {
   readonly counts: Counts;
   /** The namespaces with most differences. */
   readonly namespaces: readonly (Counts & { readonly name: string })[];
+  /** The directories with most differences. */
+  readonly directories: readonly Directory[];
   /** The number of omitted keys that change all the time. */
   readonly routine: number;
   readonly rows: Listed<ListedDifference>;
@@ -78,14 +80,16 @@ export class DifferenceTally {
   finish(comparison: Comparison): Differences {
     const { selection, counts, routine } = this;
     const items = this.rows.toSorted((a, b) => compareBytes(a.key, b.key));
+    const keys = comparison.listed.filter(each => !this.isRoutine(each));
     return {
       comparison,
       selection,
-      keys: comparison.listed.filter(each => !this.isRoutine(each)),
+      keys,
       counts,
       namespaces: Array.from(this.byNamespace, ([name, own]) => ({ name, ...own }))
         .sort((a, b) => total(b) - total(a))
         .slice(0, maxNamespaces),
+      directories: largestDirectories(comparison, keys),
       routine,
       rows: { items, skip: selection.skip ?? 0, total: total(counts) },
       writes: new Map(),
@@ -103,13 +107,13 @@ export function namespaceName(key: Uint8Array, etcdPrefixes: EtcdPrefixes): stri
   return described?.what === 'namespace' ? described.name : described?.namespace;
 }
 
-export interface Directory {
+interface Directory {
   readonly name: string;
   readonly counts: Counts;
 }
 
 /** Returns the largest directories on the first level at which the selected keys differ. */
-export function largestDirectories({ comparison, keys }: Differences): readonly Directory[] {
+function largestDirectories(comparison: Comparison, keys: readonly ListedDifference[]): readonly Directory[] {
   const delimiters = delimitersFrom(comparison.delimiter);
   // A few keys at either end, such as `compact_rev_key`, must not move that level to the top.
   const first = keys[2]?.key ?? emptyBytes;

@@ -6,7 +6,6 @@ import {
   type Differences,
   describeCounts,
   type ListedDifference,
-  largestDirectories,
   swapSides,
 } from '#capabilities/recovery/index';
 import { presentItems } from '#core/base/collections';
@@ -121,9 +120,7 @@ function listGroups(differences: Differences): Review['groups'] {
     filter,
   });
   return [
-    ...largestDirectories(differences)
-      .slice(0, maxGroups)
-      .map(({ name, counts }) => group(name, counts)),
+    ...differences.directories.slice(0, maxGroups).map(({ name, counts }) => group(name, counts)),
     ...differences.namespaces.slice(0, maxGroups).map(each => group(`-n ${each.name}`, each)),
   ];
 }
