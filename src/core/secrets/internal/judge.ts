@@ -161,7 +161,7 @@ export class Judge {
   }
 
   private value(value: JsonValue, outer: Place, given: Secrecy): JsonValue {
-    if (value === null || value === '' || typeof value === 'boolean') {
+    if (isBlank(value)) {
       return value;
     }
     // Spreading a place for each field would take a sixth of the time.
@@ -195,11 +195,17 @@ export class Judge {
     const { isKubernetes, depth } = place;
     const concealed: Record<string, JsonValue> = {};
     for (const name of Object.keys(object)) {
+      const shownName = this.name(name, secrecy, place);
+      const content = object[name] as JsonValue;
+      // Most fields in `managedFields` are empty objects, and judging their names takes long.
+      if (isBlank(content) || (depth < maxDepth && isEmptyObject(content))) {
+        setProperty(concealed, shownName, content);
+        continue;
+      }
       const isCopy = secrecy === 'none' && secretFields.has(name) && !this.options.judgesCopies;
       const inner = isCopy ? 'all' : secrecyOf(object, name, secrecy, place);
-      const shownName = this.name(name, secrecy, place);
       const field: Place = { isKubernetes, depth, name, program: wordsBefore(object, name) };
-      setProperty(concealed, shownName, this.value(object[name] as JsonValue, field, inner));
+      setProperty(concealed, shownName, this.value(content, field, inner));
     }
     return concealed;
   }
@@ -375,6 +381,14 @@ const costOfWord = 32;
 const minCostOfUnpacking = 256;
 function findCostOfWords(text: string): number {
   return costOfWord * (text.match(/[A-Za-z\d]{16,}/g)?.length ?? 0);
+}
+
+function isBlank(value: JsonValue): value is null | '' | boolean {
+  return value === null || value === '' || typeof value === 'boolean';
+}
+
+function isEmptyObject(value: JsonValue): boolean {
+  return isJsonObject(value) && Object.keys(value).length === 0;
 }
 
 /** A longer list of secrets is replaced as a whole. */
