@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { isRecord } from '#core/base/collections';
+import { concealTask } from '#core/inspection/concealTask';
+import { orderTask, type TaskOrder } from '#core/inspection/valueTask';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
 import { isSecretPath } from '#core/secrets/secretNames';
 import { replaceOpaque, SecretCopies } from '#core/secrets/secretText';
@@ -22,17 +24,17 @@ export class Concealer {
 
   /** Returns a value without its secrets. */
   async value(key: Uint8Array, plaintext: Uint8Array, wasEncrypted: boolean): Promise<Uint8Array> {
-    return (await this.conceal(key, plaintext, wasEncrypted)).value;
+    return this.remember(await this.conceal(key, plaintext, wasEncrypted));
   }
 
-  /** Like {@link value}, and also says whether anything was hidden. */
-  async conceal(
-    key: Uint8Array,
-    plaintext: Uint8Array,
-    wasEncrypted: boolean,
-  ): Promise<Omit<ConcealedValue, 'secrets'>> {
-    const concealed = await concealInThread(key, plaintext, this.etcdPrefixes, { fingerprintKey, wasEncrypted });
-    return { value: this.remember(concealed), hasHiddenParts: concealed.hasHiddenParts };
+  /** The first step of {@link value}. Pass its result to {@link remember}. */
+  conceal(key: Uint8Array, plaintext: Uint8Array, wasEncrypted: boolean): Promise<ConcealedValue> {
+    return concealInThread(key, plaintext, this.etcdPrefixes, { fingerprintKey, wasEncrypted });
+  }
+
+  /** The work of {@link conceal} for other threads. */
+  get order(): TaskOrder<ConcealedValue | undefined> {
+    return orderTask(concealTask, { etcdPrefixes: this.etcdPrefixes, fingerprintKey });
   }
 
   /** Like {@link value}, for a stored value that is only compared. A large one is hidden as a whole. */
@@ -67,7 +69,8 @@ export class Concealer {
     };
   }
 
-  private remember({ value, secrets }: ConcealedValue): Uint8Array {
+  /** Returns the value, and notes its secrets, so that {@link answer} hides their copies. */
+  remember({ value, secrets }: ConcealedValue): Uint8Array {
     for (const secret of secrets) {
       this.copies.add(secret);
     }

@@ -134,6 +134,7 @@ async function* findMatches(
     },
     onProgress: each => {
       options.onProgress?.(each);
+      concealed?.expect(each.total);
       if (each.hasMoved) {
         context.completeness?.readsSeveralRevisions();
       }
@@ -141,11 +142,15 @@ async function* findMatches(
       onProgress({ locked, skipped, skippedKeys, notText, notTextKeys, withoutValue }, concealed?.hiddenKeys);
     },
   });
-  for await (const { key, lines, value } of found) {
-    if (isInScope({ key })) {
-      hasMatch = true;
-      yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })), ...(value && { value }) };
+  try {
+    for await (const { key, lines, value } of found) {
+      if (isInScope({ key })) {
+        hasMatch = true;
+        yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })), ...(value && { value }) };
+      }
     }
+  } finally {
+    concealed?.close();
   }
   if (!hasMatch) {
     sample?.report(context);

@@ -80,7 +80,7 @@ export async function* mapValuePages<Page extends Pick<ValuesPage, 'keyValues' |
 }
 
 /** Must be closed. */
-class ValueMapper<Result> {
+export class ValueMapper<Result> {
   private readonly threads: ValueThread<Result>[] = [];
   private readonly maxThreads = Math.min(maxThreads, usableProcessors() - 1);
 
@@ -122,8 +122,17 @@ class ValueMapper<Result> {
     return batch;
   }
 
+  /** For a caller that waits for all results of a page. So the calling thread does its share of the work. */
+  async mapPage(values: readonly KeyValue[]): Promise<readonly Result[]> {
+    const ownCount = Math.ceil(values.length / (this.threads.length + 1));
+    const sent = [...batchesOf(values.slice(ownCount), batchLimits)].map(each => this.start(each));
+    const [own, batches] = await Promise.all([this.summarizeHere(values.slice(0, ownCount)), Promise.all(sent)]);
+    const others = await Promise.all(batches.map(({ results }) => results));
+    return own.concat(...others);
+  }
+
   close(): void {
-    for (const thread of this.threads) {
+    for (const thread of this.threads.splice(0)) {
       thread.endSoon();
     }
   }

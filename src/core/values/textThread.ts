@@ -23,10 +23,10 @@ import type { Validation } from '../kubernetes/refusal';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import type { RenderOptions } from '../kubernetes/renderValue';
 import { renderJson, renderYaml } from '../kubernetes/renderValue';
-import { declaredSize, decompressObject } from './compressedStorage';
+import { declaredSize } from './compressedStorage';
 import type { ConcealedValue, Fingerprinting } from './concealValue';
 import { hasSecret } from './concealValue';
-import { concealFromAgent } from './fingerprints';
+import { concealFromAgent, isJudgedAtOnce, maxSizeAtOnce } from './fingerprints';
 import { hideValues } from './hideValues';
 import type { PackedText } from './internal/packedTexts';
 import { formatJson } from './internal/plainJson/formatJson';
@@ -299,7 +299,7 @@ export async function concealInThread(
 ): Promise<ConcealedValue> {
   await yieldIfDue();
   if (isJudgedAtOnce(value)) {
-    return concealFromAgent(key, value, etcdPrefixes, { ...options, maxSize: 2 * maxRenderedAtOnce });
+    return concealFromAgent(key, value, etcdPrefixes, { ...options, maxSize: maxSizeAtOnce });
   }
   const concealed = await unlessTooLarge(
     callThread('concealFromAgent', copied(key), copied(value), etcdPrefixes, options),
@@ -314,15 +314,8 @@ export async function hasSecretInThread(
   etcdPrefixes: EtcdPrefixes,
 ): Promise<boolean> {
   return isJudgedAtOnce(value)
-    ? hasSecret(key, value, etcdPrefixes, 2 * maxRenderedAtOnce)
+    ? hasSecret(key, value, etcdPrefixes, maxSizeAtOnce)
     : ((await unlessTooLarge(callThread('hasSecret', copied(key), copied(value), etcdPrefixes))) ?? true);
-}
-
-function isJudgedAtOnce(value: Uint8Array): boolean {
-  // gzip, zlib and Zstandard begin like this in base64.
-  const mayGrow = () =>
-    isPacked(value) || /H4sI|"eJ|KLUv/.test(Buffer.from(decompressObject(value)).toString('latin1'));
-  return declaredSize(value) <= maxRenderedAtOnce && !mayGrow();
 }
 
 /** Returns a value with memory of its own. Otherwise, a message contains all of the page that the value is in. */

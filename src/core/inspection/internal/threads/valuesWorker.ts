@@ -2,12 +2,13 @@
 
 import { workerData } from 'node:worker_threads';
 import { answerCalls } from '../../../base/workerThread';
+import { concealTask } from '../../concealTask';
 import { cellsTask } from '../../objectCells';
 import type { ValueTask } from '../../valueTask';
 import { leftoversTask } from '../leftovers/objectFacts';
 import { type PackedBatch, type ThreadSetup, unpackValues } from './packedValues';
 
-const tasks: readonly ValueTask<unknown, unknown>[] = [leftoversTask, cellsTask];
+const tasks: readonly ValueTask<unknown, unknown>[] = [leftoversTask, cellsTask, concealTask];
 
 const { order, memory }: ThreadSetup = workerData;
 const task = tasks.find(({ name }) => name === order.name);
