@@ -6,7 +6,7 @@ import { commands } from '#manifest/commands';
 import type { AnyReport } from '#report/reportView';
 import { assertSome, eventually } from '#test/support/eventually';
 import { scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
-import { pressButton, shownReport } from '../shownParts';
+import { pressButton, reportAfter, shownReport } from '../shownParts';
 import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -84,10 +84,9 @@ describe('the tab of a long change', function () {
 
   async function planWithoutHistory(connectionId: string): Promise<bigint> {
     const revision = await planFreeSpace(connectionId);
-    await pressButton('Keep History…');
-    await eventually('a plan that keeps no history', () =>
-      assert.match(JSON.stringify(shownReport()?.sections), /No earlier revision can be read/),
-    );
+    // The first plan can have the same text.
+    const { sections } = await reportAfter('Keep History…');
+    assert.match(JSON.stringify(sections), /No earlier revision can be read/);
     return revision;
   }
 
