@@ -16,7 +16,7 @@ import type { ValueRemark } from './shared/remark';
 const maxDirectories = 50;
 
 export class FormatRemarks {
-  private readonly neighbors = new Map<string, readonly DecodedValue[]>();
+  private readonly neighbors = new Map<string, Promise<readonly DecodedValue[]>>();
 
   constructor(
     private readonly target: ReviewTarget,
@@ -48,14 +48,11 @@ export class FormatRemarks {
   }
 
   /** Returns undefined if too many directories were read. */
-  private async readNeighbors(key: Uint8Array): Promise<readonly DecodedValue[] | undefined> {
+  private readNeighbors(key: Uint8Array): Promise<readonly DecodedValue[]> | undefined {
     const directory = keyText(parentByDelimiter(key, delimitersFrom('/')));
     if (!this.neighbors.has(directory) && this.neighbors.size < maxDirectories) {
-      const values = await readNeighbors(this.target, key);
-      this.neighbors.set(
-        directory,
-        values.map(value => decodeValue(key, value)),
-      );
+      const decodeAll = (values: readonly Uint8Array[]) => values.map(value => decodeValue(key, value));
+      this.neighbors.set(directory, readNeighbors(this.target, key).then(decodeAll));
     }
     return this.neighbors.get(directory);
   }

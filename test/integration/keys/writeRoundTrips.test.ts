@@ -50,6 +50,9 @@ describe('the round trips of writes', function () {
     await writeFile(join(folder, 'first.json'), mapOf('one'));
     await writeFile(join(folder, 'second.json'), mapOf('two'));
     await writeFile(join(folder, 'list'), keys.join('\n'));
+    // The format of JSON is compared with that of its neighbors, in each directory.
+    const spread = keys.map((_, index) => [`${root}d/${Math.floor(index / 26)}/${index}`, '{"port":80}']);
+    await writeFile(join(folder, 'spread.json'), JSON.stringify(Object.fromEntries(spread)));
     const counted = new Map<string, RoundTrips>();
     const run = async (line: string) => {
       const words = [...line.split(' '), '--yes', `--confirm=${proxy.endpoint}`];
@@ -64,6 +67,7 @@ describe('the round trips of writes', function () {
       return /etcdscope revert (\S+)/.exec(printed)?.[1] ?? '';
     };
     const imported = await run('import first.json');
+    await run('import spread.json');
     await run('import second.json --save-plan plan.jsonl');
     await run('apply plan.jsonl');
     await run(`revert ${await run(`replace two three --prefix ${root}a/`)}`);

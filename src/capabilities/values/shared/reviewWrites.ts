@@ -51,7 +51,7 @@ export interface WriteReview {
 const maxPluginCalls = 1000;
 
 /**
- * Returns what speaks against some writes. It reads each value once, and keeps none of them.
+ * Returns what speaks against some writes. It reads each value once, and keeps few of them at a time.
  * @throws EtcdscopeError `cancelled`, and whatever reading throws, except for missing permissions.
  */
 export async function reviewWrites(
@@ -70,7 +70,7 @@ export async function reviewWrites(
   const hazards = reader && new WriteHazards({ reader, atRest, connectionId, origin, open });
   const objects = new ObjectRemarks(target, origin);
   const formats = new FormatRemarks(target, origin);
-  const remarks: Remark[] = [];
+  const remarks = new PendingRemarks();
   let isKubernetes = false;
   for await (const { key, value, before } of writes) {
     throwIfAborted(signal);
@@ -91,14 +91,48 @@ export async function reviewWrites(
     // Only an API server writes this protobuf, even if its prefix was not recognized.
     const isProtobuf = write.decoded.format === 'kubernetes-protobuf' && !write.decoded.layers;
     const isOfApiServer = isProtobuf || isListedByApiServer(key, etcdPrefixes);
-    const found = [...placeholderRemarks(write), ...(await (isOfApiServer ? objects : formats).find(write))];
-    remarks.push(...found.map(remark => ({ ...remark, keys: [key] })));
+    const found = isOfApiServer ? await objects.find(write) : formats.find(write);
+    await remarks.add(write, found);
     isKubernetes ||= isOfApiServer || (isKubernetesObject(write.decoded) && !write.decoded.layers);
   }
   const findHazards = async (options: CallOptions) => (await hazards?.find(options)) ?? [];
-  const all = [...remarks, ...(await findHazards({ signal }))];
+  const all = [...(await remarks.finish()), ...(await findHazards({ signal }))];
   const objection = objections.find(level => all.some(remark => remark.level === level));
   return { origin, objection, remarks: all, isKubernetes, findHazards };
+}
+
+/** The size of the values that can wait for their remarks, in bytes. */
+const maxPendingBytes = 1024 * 1024;
+
+/** Keeps remarks in the order of their writes, while the neighbors of several keys are read side by side. */
+class PendingRemarks {
+  private readonly remarks: Remark[] = [];
+  private readonly pending: Promise<readonly Remark[]>[] = [];
+  private pendingBytes = 0;
+
+  async add(write: OpenedWrite, finding: readonly ValueRemark[] | Promise<readonly ValueRemark[]>): Promise<void> {
+    const { key, decoded, before } = write;
+    const placeholders = placeholderRemarks(write);
+    const withKeys = Promise.resolve(finding).then(found =>
+      [...placeholders, ...found].map(remark => ({ ...remark, keys: [key] })),
+    );
+    // It can fail before it is awaited, or after the review has stopped.
+    withKeys.catch(() => undefined);
+    this.pending.push(withKeys);
+    this.pendingBytes += key.length + decoded.value.length + (before?.decoded.value.length ?? 0);
+    if (this.pendingBytes > maxPendingBytes) {
+      await this.finish();
+    }
+  }
+
+  /** Returns all remarks so far. */
+  async finish(): Promise<readonly Remark[]> {
+    this.pendingBytes = 0;
+    for (const found of await Promise.all(this.pending.splice(0))) {
+      this.remarks.push(...found);
+    }
+    return this.remarks;
+  }
 }
 
 function placeholderRemarks({ decoded, before }: OpenedWrite): readonly ValueRemark[] {
