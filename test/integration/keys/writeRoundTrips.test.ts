@@ -51,7 +51,7 @@ describe('the round trips of writes', function () {
     await writeFile(join(folder, 'second.json'), mapOf('two'));
     await writeFile(join(folder, 'list'), keys.join('\n'));
     // The format of JSON is compared with that of its neighbors, in each directory.
-    const spread = keys.map((_, index) => [`${root}d/${Math.floor(index / 26)}/${index}`, '{"port":80}']);
+    const spread = keys.slice(0, count / 26).map(key => [`${key}/config`.replace('/a/', '/d/'), '{"port":80}']);
     await writeFile(join(folder, 'spread.json'), JSON.stringify(Object.fromEntries(spread)));
     const counted = new Map<string, RoundTrips>();
     const run = async (line: string) => {
