@@ -50,9 +50,6 @@ describe('the round trips of writes', function () {
     await writeFile(join(folder, 'first.json'), mapOf('one'));
     await writeFile(join(folder, 'second.json'), mapOf('two'));
     await writeFile(join(folder, 'list'), keys.join('\n'));
-    // The format of JSON is compared with that of its neighbors, in each directory.
-    const spread = keys.slice(0, count / 26).map(key => [`${key}/config`.replace('/a/', '/d/'), '{"port":80}']);
-    await writeFile(join(folder, 'spread.json'), JSON.stringify(Object.fromEntries(spread)));
     const counted = new Map<string, RoundTrips>();
     const run = async (line: string) => {
       const words = [...line.split(' '), '--yes', `--confirm=${proxy.endpoint}`];
@@ -67,7 +64,6 @@ describe('the round trips of writes', function () {
       return /etcdscope revert (\S+)/.exec(printed)?.[1] ?? '';
     };
     const imported = await run('import first.json');
-    await run('import spread.json');
     await run('import second.json --save-plan plan.jsonl');
     await run('apply plan.jsonl');
     await run(`revert ${await run(`replace two three --prefix ${root}a/`)}`);
@@ -95,6 +91,20 @@ describe('the round trips of writes', function () {
       const isRun = [...large.keys()].some(each => each.endsWith(` ${name}`));
       assert.ok(isRun || !(await capabilities[name]()).changesKeys, `Add ${name} to this test.`);
     }
+  });
+
+  it('are shared by the directories in which the neighbors of new values are read @slow', async () => {
+    const directories = 50;
+    const folder = temporaryFolder();
+    const entries = Array.from({ length: directories }, (_, index) => [`/new/team/${index}/config`, '{"port":80}']);
+    await writeFile(join(folder, 'spread.json'), JSON.stringify(Object.fromEntries(entries)));
+    const { chain } = await countRoundTrips(proxy, async () => {
+      const words = ['import', 'spread.json', '--yes', `--confirm=${proxy.endpoint}`];
+      const { code, stderr } = await runCommandLine(words, { ETCDCTL_ENDPOINTS: proxy.endpoint }, folder);
+      assert.equal(code, 0, stderr);
+    });
+    // One after the other, each of these directories takes three round trips.
+    assert.ok(chain.length < 2 * directories, `${chain.length} round trips`);
   });
 
   it('are shared by the keys of applications, but not by the objects of different resources', async () => {
