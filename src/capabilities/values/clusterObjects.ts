@@ -1,12 +1,11 @@
 /** Reads the other objects of a cluster that the editor needs for validation and completion. */
 import { LRUCache } from 'lru-cache';
-import { bytesFromText, equalBytes, textFromBytes } from '#core/base/bytes';
+import { bytesFromText, textFromBytes } from '#core/base/bytes';
 import { getOrCreate } from '#core/base/collections';
 import { throwIfUnexpected } from '#core/base/errors';
 import { prefixRange } from '#core/base/keyRange';
 import type { ConnectionKey } from '#core/connections/connectionConfiguration';
 import { isJsonObject, type JsonObject, objectsAt, textAt } from '#core/formats/json';
-import { delimitersFrom, parentByDelimiter } from '#core/keyspace/delimiters';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import { readKey } from '#core/keyspace/readKey';
 import { describeRegistryKey, registryOfKey } from '#core/kubernetes/registryPath';
@@ -22,30 +21,6 @@ export interface ObjectSource {
 /** The maximum number of cached definitions for each reader. One can take megabytes. */
 const maxKept = 4;
 const kept = new WeakMap<KeyspaceReader, LRUCache<string, JsonObject>>();
-
-/** Each can have 1.5 MiB. */
-const maxNeighbors = 8;
-/** The number of directories above a key in which neighbors are searched. */
-const maxLevels = 3;
-
-/** Returns the values of some other keys in the nearest directory that has any; none if they cannot be read. */
-export async function readNeighbors(
-  { reader }: Pick<ObjectSource, 'reader'>,
-  key: Uint8Array,
-): Promise<readonly Uint8Array[]> {
-  const delimiters = delimitersFrom('/');
-  let directory = parentByDelimiter(key, delimiters);
-  // The keys at the top belong to different programs.
-  for (let level = 0; reader && level < maxLevels && directory.length > 1; level++) {
-    const found = await unlessUnreadable(() => reader.range({ ...prefixRange(directory), limit: maxNeighbors }));
-    const others = found?.keyValues.filter(each => !equalBytes(each.key, key)) ?? [];
-    if (!found || others.length > 0) {
-      return others.map(({ value }) => value);
-    }
-    directory = parentByDelimiter(directory, delimiters);
-  }
-  return [];
-}
 
 /** Returns the CustomResourceDefinition of a custom resource; undefined for other keys, and if it cannot be read. */
 export async function readDefinition(
@@ -110,7 +85,7 @@ export async function readNames(
 }
 
 /** Returns undefined if a read fails. The user did not ask for these reads, and may have no permission for them. */
-async function unlessUnreadable<Result>(read: () => Promise<Result>): Promise<Result | undefined> {
+export async function unlessUnreadable<Result>(read: () => Promise<Result>): Promise<Result | undefined> {
   try {
     return await read();
   } catch (error) {

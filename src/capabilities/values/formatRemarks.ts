@@ -2,33 +2,28 @@
 
 import * as l10n from '@vscode/l10n';
 import { pathText } from '#core/formats/json';
-import { delimitersFrom, parentByDelimiter } from '#core/keyspace/delimiters';
-import { keyText } from '#core/keyspace/keyText';
-import type { DecodedValue } from '#core/kubernetes/decodedValue';
-import { decodeValue } from '#core/values/decodeValue';
 import { dependsOnNeighbors, type FormatChange, formatChanges } from '#core/values/formatChanges';
 import { shortened } from '#report/messageText';
-import { readNeighbors } from './clusterObjects';
+import { Neighbors } from './neighbors';
 import type { OpenedWrite, ReviewTarget, ValueOrigin } from './openedWrite';
 import type { ValueRemark } from './shared/remark';
 
-/** Each takes up to three requests. */
-const maxDirectories = 50;
-
 export class FormatRemarks {
-  private readonly neighbors = new Map<string, Promise<readonly DecodedValue[]>>();
+  private readonly neighbors: Neighbors;
 
   constructor(
-    private readonly target: ReviewTarget,
+    target: ReviewTarget,
     private readonly origin: ValueOrigin,
-  ) {}
+  ) {
+    this.neighbors = new Neighbors(target.reader);
+  }
 
   async find({ key, decoded, before }: OpenedWrite): Promise<readonly ValueRemark[]> {
     // The program has read this value before, and going back to its format is the purpose of the change.
     if (this.origin === 'former') {
       return [];
     }
-    const neighbors = dependsOnNeighbors(decoded) ? await this.readNeighbors(key) : [];
+    const neighbors = dependsOnNeighbors(decoded) ? await this.neighbors.of(key) : [];
     if (!neighbors && !before) {
       const sentence = l10n.t('The format was not compared with that of the neighboring keys.');
       return [{ level: 'unchecked', code: 'notChecked', path: [], sentence }];
@@ -45,16 +40,6 @@ export class FormatRemarks {
   /** A copy often differs from its new neighbors on purpose. But no reader of JSON survives a text that is not JSON. */
   private isObjection({ code }: FormatChange, exists: boolean): boolean {
     return this.origin === 'copied' ? code === 'notJson' && exists : code !== 'scalarType';
-  }
-
-  /** Returns undefined if too many directories were read. */
-  private readNeighbors(key: Uint8Array): Promise<readonly DecodedValue[]> | undefined {
-    const directory = keyText(parentByDelimiter(key, delimitersFrom('/')));
-    if (!this.neighbors.has(directory) && this.neighbors.size < maxDirectories) {
-      const decodeAll = (values: readonly Uint8Array[]) => values.map(value => decodeValue(key, value));
-      this.neighbors.set(directory, readNeighbors(this.target, key).then(decodeAll));
-    }
-    return this.neighbors.get(directory);
   }
 }
 

@@ -8,7 +8,7 @@ import type { EtcdStore } from '#core/etcd/etcdStore';
 import { openEtcd } from '#core/etcd/openEtcd';
 import { openFileSource } from '#sources/openFileSource';
 import { runCommandLine } from '#test/support/commandLine';
-import { type RunningEtcd, startEtcd } from '#test/support/etcd/index';
+import { type RunningEtcd, startEtcd, withEtcd } from '#test/support/etcd/index';
 import { repositoryRoot } from '#test/support/repositoryRoot';
 import { temporaryFolder } from '#test/support/temporaryFolder';
 
@@ -102,6 +102,22 @@ describe('the keys of other programs @slow', () => {
     await writeFile(file, records.map(each => JSON.stringify(each)).join('\n'));
     assert.match(await output('import', file, '--dry-run'), /⚠ 'routes\/new1': 'ttl' has the type string/);
   });
+
+  it('are not said to have no neighbors if the user may not read those', () =>
+    withEtcd({ auth: { rootPassword: 'root-password' } }, async started => {
+      for (const words of [
+        ['put', 'routes/old', '{"ttl":1}'],
+        ['user', 'add', 'app:password'],
+        ['role', 'add', 'app'],
+        ['role', 'grant-permission', 'app', 'readwrite', 'routes/new'],
+        ['user', 'grant-role', 'app', 'app'],
+      ]) {
+        await started.etcd.etcdctl(words);
+      }
+      const connection = [`--endpoints=${started.etcd.endpoints}`, '--user=app:password'];
+      const { stdout, stderr } = await runCommandLine(['put', 'routes/new', '{"ttl":"2"}', '--dry-run', ...connection]);
+      assert.match(stdout + stderr, /not compared with that of the neighboring keys/);
+    }));
 
   it('can be separated by a zero byte', async () => {
     assert.match(await output('search', 'docs/a.txt'), /docs\\x00a.txt/);
