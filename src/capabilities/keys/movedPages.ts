@@ -6,7 +6,7 @@ import { prefixRange } from '#core/base/keyRange';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import { type PlannedChange, withCurrentStates } from '#core/writes/changePlan';
-import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
+import { joinPages, keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
 import { findRenameObstacle, isMoveRepeatable, type MoveOptions } from '#core/writes/moveKeys';
 
 export async function* movedPages(
@@ -21,9 +21,8 @@ export async function* movedPages(
 ): AsyncGenerator<readonly PlannedChange[]> {
   const reader = readerAtRevision(store, revision);
   const options = { signal };
-  for await (const page of isPrefix
-    ? keyPagesBelow(reader, from, options)
-    : readKeyPages(reader, [{ key: from }], options)) {
+  const pages = isPrefix ? keyPagesBelow(reader, from, options) : readKeyPages(reader, [{ key: from }], options);
+  for await (const page of joinPages(pages)) {
     const renamed = page
       .map(source => ({ source, key: concatBytes(to, source.key.subarray(from.length)) }))
       .filter(({ source, key }) => !isOmitted?.(key) && !findRenameObstacle(source, key, store.etcdPrefixes));

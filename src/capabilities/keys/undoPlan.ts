@@ -6,7 +6,7 @@ import type { CallOptions, KeyValue } from '#core/base/keyValue';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import { undoOf } from '#core/restoration/undo';
 import { type PlannedChange, withCurrentStates } from '#core/writes/changePlan';
-import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
+import { joinPages, keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
 import { isSpared } from '#core/writes/sparedKeys';
 import { type KeyPlan, planOf } from './plans/keyPlan';
 import type { ChangedCluster } from './shared/changedCluster';
@@ -66,7 +66,8 @@ async function* rewrittenBack(
 ): Pages {
   const { prefix, keys } = request;
   const past = { revision: request.revision, signal };
-  for await (const page of prefix ? keyPagesBelow(reader, prefix, past) : readKeyPages(reader, keys, past)) {
+  const pages = prefix ? keyPagesBelow(reader, prefix, past) : readKeyPages(reader, keys, past);
+  for await (const page of joinPages(pages)) {
     const changes: PlannedChange[] = [];
     for await (const [former, before] of withCurrentStates(readerAtRevision(reader, revision), page, { signal })) {
       if (before && report.revisions.has(before.modRevision)) {

@@ -1,6 +1,6 @@
 /** Reads the keys of a change, page by page. */
 
-import { presentItems } from '../base/collections';
+import { presentItems, sumOf } from '../base/collections';
 import type { KeyValue } from '../base/keyValue';
 import { BatchedReader } from '../keyspace/batchedReader';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
@@ -30,5 +30,26 @@ export async function* readKeyPages(
   const batched = new BatchedReader(reader, { signal });
   for await (const page of batched.pages(keys, ({ key }) => readKey(batched, key, { revision }))) {
     yield presentItems(page);
+  }
+}
+
+/** A joined page ends as soon as it has so many bytes of keys and values, or so many keys. */
+const joinedBytes = 1024 * 1024;
+const joinedKeys = 8192;
+
+/** Joins pages of small values, for a caller that waits for several round trips after each page. */
+export async function* joinPages(pages: AsyncIterable<readonly KeyValue[]>): AsyncGenerator<readonly KeyValue[]> {
+  const joined: KeyValue[] = [];
+  let bytes = 0;
+  for await (const page of pages) {
+    joined.push(...page);
+    bytes += sumOf(page, ({ key, value }) => key.length + value.length);
+    if (bytes >= joinedBytes || joined.length >= joinedKeys) {
+      bytes = 0;
+      yield joined.splice(0);
+    }
+  }
+  if (joined.length > 0) {
+    yield joined;
   }
 }

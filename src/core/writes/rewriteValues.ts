@@ -13,7 +13,7 @@ import { FormerStates } from './formerStates';
 import { Generations } from './generations';
 import type { PagesOptions, PagesReport } from './internal/changePages';
 import { changePages } from './internal/changePages';
-import { keyPagesBelow, readKeyPages } from './keyPages';
+import { joinPages, keyPagesBelow, readKeyPages } from './keyPages';
 import type { KnownState } from './knownStates';
 import { checkHistory } from './knownStates';
 import { maxKnown } from './moveKeys';
@@ -89,9 +89,11 @@ export async function rewriteValues(
     }
   };
   const pages = () =>
-    prefix
-      ? keyPagesBelow(reader, prefix, { ...options, sharesMemory: !keepsValues })
-      : readKeyPages(reader, keys, options);
+    joinPages(
+      prefix
+        ? keyPagesBelow(reader, prefix, { ...options, sharesMemory: !keepsValues })
+        : readKeyPages(reader, keys, options),
+    );
   const report = await changePages(store, { pages, plan, didChange, isUnordered: true, maxRounds: 1 }, options);
   return { ...report, applied: keepsValues ? [...applied, ...report.unknown] : [], known };
 }
@@ -117,7 +119,8 @@ export async function undoRewrite(
   const current = new Map<string, KeyValue | undefined>();
   async function* pages(): AsyncGenerator<readonly KeyValue[]> {
     const past = { ...options, revision };
-    for await (const former of prefix ? keyPagesBelow(reader, prefix, past) : readKeyPages(reader, keys, past)) {
+    const read = prefix ? keyPagesBelow(reader, prefix, past) : readKeyPages(reader, keys, past);
+    for await (const former of joinPages(read)) {
       current.clear();
       // Only the generation of an object depends on the current value.
       const keysOnly = !former.some(({ key }) => placeOfStoredKey(key, reader.etcdPrefixes));
