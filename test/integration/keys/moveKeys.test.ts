@@ -214,7 +214,8 @@ describe('moving keys', function () {
     await etcd.restart();
     const between = [...(await contents()).keys()].filter(key => key.startsWith('b/')).length;
     const unknown = first.left.find(({ why }) => why === 'unknown')?.count ?? 0;
-    assert.ok(between === first.moved || between === first.moved + unknown, `${between} of ${first.moved}`);
+    // Several transactions were on their way, and the member can have written any of them.
+    assert.ok(between >= first.moved && between <= first.moved + unknown, `${between} of ${first.moved} + ${unknown}`);
     const second = await moveKeys(store, prefixMove('a/', 'b/'));
     assert.deepEqual([second.outcome, second.moved, second.left], ['done', keys.length - between, []]);
   });
