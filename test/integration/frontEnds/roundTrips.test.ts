@@ -23,7 +23,7 @@ import { temporaryFolder } from '#test/support/temporaryFolder';
 const fewRows = 20;
 const keysOfRow = 50;
 /** Milliseconds each way. Calls that are sent side by side must all have arrived before the first one is answered. */
-const delay = 15;
+const delay = 40;
 /**
  * A search among ten times as many revisions can take one step more, which has up to two round trips. Two more can come
  * from the check of a new connection, which runs beside the first reads and may or may not lengthen their chain.
