@@ -6,7 +6,7 @@ import { prefixRange } from '#core/base/keyRange';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import { type PlannedChange, withCurrentStates } from '#core/writes/changePlan';
-import { joinPages, keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
+import { joinPages, keyOrPrefix, keyPagesOf } from '#core/writes/keyPages';
 import { findRenameObstacle, isMoveRepeatable, type MoveOptions } from '#core/writes/moveKeys';
 
 export async function* movedPages(
@@ -20,8 +20,7 @@ export async function* movedPages(
   }: Pick<MoveOptions, 'rewrite' | 'isOmitted' | 'signal'> & { readonly revision: bigint },
 ): AsyncGenerator<readonly PlannedChange[]> {
   const reader = readerAtRevision(store, revision);
-  const options = { signal };
-  const pages = isPrefix ? keyPagesBelow(reader, from, options) : readKeyPages(reader, [{ key: from }], options);
+  const pages = keyPagesOf(reader, keyOrPrefix(from, isPrefix), { signal });
   for await (const page of joinPages(pages)) {
     const renamed = page
       .map(source => ({ source, key: concatBytes(to, source.key.subarray(from.length)) }))

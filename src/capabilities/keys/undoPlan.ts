@@ -6,7 +6,7 @@ import type { CallOptions, KeyValue } from '#core/base/keyValue';
 import { type KeyspaceReader, readerAtRevision } from '#core/keyspace/keyspaceReader';
 import { undoOf } from '#core/restoration/undo';
 import { type PlannedChange, withCurrentStates } from '#core/writes/changePlan';
-import { joinPages, keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
+import { joinPages, keyOrPrefix, keyPagesBelow, keyPagesOf } from '#core/writes/keyPages';
 import { isSpared } from '#core/writes/sparedKeys';
 import { type KeyPlan, planOf } from './plans/keyPlan';
 import type { ChangedCluster } from './shared/changedCluster';
@@ -50,10 +50,7 @@ async function* movedBack(
       ? { key, lease, before: state }
       : { key: concatBytes(from, key.subarray(to.length)), value, lease, movedFrom: state };
   };
-  const options = { revision, signal };
-  for await (const page of isPrefix
-    ? keyPagesBelow(reader, to, options)
-    : readKeyPages(reader, [{ key: to }], options)) {
+  for await (const page of keyPagesOf(reader, keyOrPrefix(to, isPrefix), { revision, signal })) {
     yield page.filter(({ modRevision }) => report.revisions.has(modRevision)).map(reverse);
   }
 }
@@ -64,9 +61,7 @@ async function* rewrittenBack(
   { request, report }: NonNullable<UndoableWrite['rewrite']>,
   { signal }: CallOptions,
 ): Pages {
-  const { prefix, keys } = request;
-  const past = { revision: request.revision, signal };
-  const pages = prefix ? keyPagesBelow(reader, prefix, past) : readKeyPages(reader, keys, past);
+  const pages = keyPagesOf(reader, request, { revision: request.revision, signal });
   for await (const page of joinPages(pages)) {
     const changes: PlannedChange[] = [];
     for await (const [former, before] of withCurrentStates(readerAtRevision(reader, revision), page, { signal })) {

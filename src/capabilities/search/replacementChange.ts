@@ -8,7 +8,7 @@ import { runWithJournal } from '#core/writes/changeJournal';
 import type { PlannedChange } from '#core/writes/changePlan';
 import { rangeAround } from '#core/writes/changePlan';
 import { Generations } from '#core/writes/generations';
-import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
+import { keyPagesOf } from '#core/writes/keyPages';
 import { lastOf } from '#core/writes/revisionList';
 import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '#core/writes/rewriteValues';
 import { keysText, numberText } from '#report/messageText';
@@ -158,8 +158,7 @@ async function* rewrittenPages(
   rewrite: Rewrite,
   { signal }: CallOptions,
 ): AsyncGenerator<readonly PlannedChange[]> {
-  const options = { revision, signal };
-  for await (const page of prefix ? keyPagesBelow(reader, prefix, options) : readKeyPages(reader, keys, options)) {
+  for await (const page of keyPagesOf(reader, { prefix, keys }, { revision, signal })) {
     const changes: PlannedChange[] = [];
     for (const before of page) {
       const value = await rewrite(before);

@@ -9,11 +9,32 @@ import { readKey } from '../keyspace/readKey';
 import type { WalkValuesOptions } from '../keyspace/walkValues';
 import { walkValues } from '../keyspace/walkValues';
 
+type KeyPagesOptions = ReadAtOptions & Pick<WalkValuesOptions, 'sharesMemory'>;
+
+/** All keys with `prefix`. Without a prefix, the listed `keys`. */
+export interface KeysOrPrefix {
+  readonly prefix?: Uint8Array | undefined;
+  readonly keys: readonly Pick<KeyValue, 'key'>[];
+}
+
+export function keyOrPrefix(key: Uint8Array, isPrefix: boolean | undefined): KeysOrPrefix {
+  return isPrefix ? { prefix: key, keys: [] } : { keys: [{ key }] };
+}
+
+/** Yields those of the wanted keys that exist. */
+export function keyPagesOf(
+  reader: KeyspaceReader,
+  { prefix, keys }: KeysOrPrefix,
+  options: KeyPagesOptions,
+): AsyncGenerator<readonly KeyValue[]> {
+  return prefix ? keyPagesBelow(reader, prefix, options) : readKeyPages(reader, keys, options);
+}
+
 /** Yields the keys with a prefix. */
 export async function* keyPagesBelow(
   reader: KeyspaceReader,
   prefix: Uint8Array,
-  { signal, revision, sharesMemory = false }: ReadAtOptions & Pick<WalkValuesOptions, 'sharesMemory'>,
+  { signal, revision, sharesMemory = false }: KeyPagesOptions,
 ): AsyncGenerator<readonly KeyValue[]> {
   const options = { signal, sharesMemory, wholePages: true, revision };
   for await (const { keyValues } of walkValues(reader, [prefix], options)) {

@@ -16,7 +16,7 @@ import { isUnchangedSinceShown } from './concurrentChanges';
 import { FormerStates } from './formerStates';
 import type { PageChanges, PagesOptions, PagesReport } from './internal/changePages';
 import { changePages } from './internal/changePages';
-import { joinPages, keyPagesBelow, readKeyPages } from './keyPages';
+import { joinPages, keyOrPrefix, keyPagesOf } from './keyPages';
 import type { KnownState } from './knownStates';
 import { checkHistory } from './knownStates';
 import { settleChanges } from './settleChanges';
@@ -152,8 +152,7 @@ async function movePages(
   changes: Pick<PageChanges, 'plan' | 'didChange'>,
   options: PagesOptions,
 ): Promise<Omit<MoveReport, 'movedKeys' | 'known'>> {
-  const pages = () =>
-    joinPages(isPrefix ? keyPagesBelow(store, from, options) : readKeyPages(store, [{ key: from }], options));
+  const pages = () => joinPages(keyPagesOf(store, keyOrPrefix(from, isPrefix), options));
   // What is copied stays, so its name does not become free.
   const isAmongSources = (key: Uint8Array) => !isCopy && startsWithBytes(key, from);
   const { changed, ...report } = await changePages(store, { ...changes, pages, isAmongSources, maxRounds }, options);

@@ -13,7 +13,7 @@ import { FormerStates } from './formerStates';
 import { Generations } from './generations';
 import type { PagesOptions, PagesReport } from './internal/changePages';
 import { changePages } from './internal/changePages';
-import { joinPages, keyPagesBelow, readKeyPages } from './keyPages';
+import { joinPages, keyPagesOf } from './keyPages';
 import type { KnownState } from './knownStates';
 import { checkHistory } from './knownStates';
 import { maxKnown } from './moveKeys';
@@ -88,12 +88,7 @@ export async function rewriteValues(
       known.push({ key: change.key.slice(), modRevision: written, revision: written, content });
     }
   };
-  const pages = () =>
-    joinPages(
-      prefix
-        ? keyPagesBelow(reader, prefix, { ...options, sharesMemory: !keepsValues })
-        : readKeyPages(reader, keys, options),
-    );
+  const pages = () => joinPages(keyPagesOf(reader, { prefix, keys }, { ...options, sharesMemory: !keepsValues }));
   const report = await changePages(store, { pages, plan, didChange, isUnordered: true, maxRounds: 1 }, options);
   return { ...report, applied: keepsValues ? [...applied, ...report.unknown] : [], known };
 }
@@ -118,8 +113,7 @@ export async function undoRewrite(
   /** The current states of the keys of one page. */
   const current = new Map<string, KeyValue | undefined>();
   async function* pages(): AsyncGenerator<readonly KeyValue[]> {
-    const past = { ...options, revision };
-    const read = prefix ? keyPagesBelow(reader, prefix, past) : readKeyPages(reader, keys, past);
+    const read = keyPagesOf(reader, { prefix, keys }, { ...options, revision });
     for await (const former of joinPages(read)) {
       current.clear();
       // Only the generation of an object depends on the current value.

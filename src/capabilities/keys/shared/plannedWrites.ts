@@ -14,7 +14,7 @@ import { isEncryptedAtRest } from '#core/values/atRestLabel';
 import type { MoveRequest } from '#core/writes/changeJournal';
 import type { DesiredKey, PlannedChange } from '#core/writes/changePlan';
 import { CompressedWrites } from '#core/writes/compressedWrites';
-import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
+import { keyOrPrefix, keyPagesOf } from '#core/writes/keyPages';
 import { findRenameObstacle, type MoveOptions } from '#core/writes/moveKeys';
 import type { Rewrite, RewriteRequest } from '#core/writes/rewriteValues';
 import { valueToWrite } from '#core/writes/valueToWrite';
@@ -38,10 +38,7 @@ async function* readObjects(
     return;
   }
   const isObject = ({ key }: Pick<KeyValue, 'key'>) => placeOfStoredKey(key, reader.etcdPrefixes) !== undefined;
-  const pages = prefix
-    ? keyPagesBelow(reader, prefix, { revision })
-    : readKeyPages(reader, keys.filter(isObject), { revision });
-  for await (const page of pages) {
+  for await (const page of keyPagesOf(reader, { prefix, keys: keys.filter(isObject) }, { revision })) {
     yield* page.filter(isObject);
   }
 }
@@ -78,7 +75,7 @@ export async function* writesOfMove(
   if (!canHaveObjects(to, reader.etcdPrefixes)) {
     return;
   }
-  for await (const page of isPrefix ? keyPagesBelow(reader, from, {}) : readKeyPages(reader, [{ key: from }], {})) {
+  for await (const page of keyPagesOf(reader, keyOrPrefix(from, isPrefix), {})) {
     for (const original of page) {
       const key = concatBytes(to, original.key.subarray(from.length));
       if (!isOmitted?.(key) && !findRenameObstacle(original, key, reader.etcdPrefixes)) {

@@ -6,7 +6,7 @@ import type { MessageTypeOf } from '#core/formats/messageType';
 import { RawFilter } from '#core/inspection/rawFilter';
 import type { KeyspaceReader } from '#core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '#core/kubernetes/registryPath';
-import { keyPagesBelow, readKeyPages } from '#core/writes/keyPages';
+import { keyPagesOf } from '#core/writes/keyPages';
 import type { RewriteRequest } from '#core/writes/rewriteValues';
 import { type ReplacedValue, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
 import type { KeyGroup, SkippedValues, SkipReason } from './skippedValues';
@@ -90,7 +90,7 @@ export async function planReplacements(
       }
     }
   };
-  for await (const page of prefix ? keyPagesBelow(reader, prefix, options) : readKeyPages(reader, wanted, options)) {
+  for await (const page of keyPagesOf(reader, { prefix, keys: wanted }, options)) {
     for (const keyValue of page) {
       await yieldIfDue();
       const result = isConcerned(keyValue.key) ? await replacer.replace(keyValue) : undefined;
