@@ -546,7 +546,8 @@ export class EtcdStore {
    */
   watch(options: WatchOptions): AsyncIterable<readonly WatchUpdate[]> {
     checkKey(options.key);
-    return this.isKine ? this.watchWhole(options) : this.replays.watch(options);
+    // kine reports the version of an etcd, which says nothing about its progress.
+    return this.isKine ? this.watchWhole({ ...options, endRevision: undefined }) : this.replays.watch(options);
   }
 
   private watchWhole(options: WatchOptions): AsyncIterable<readonly WatchUpdate[]> {

@@ -101,6 +101,11 @@ export interface WatchOptions extends KeyRange, CallOptions {
    * timeout of the connection. For a watch that ends at a known revision.
    */
   readonly silentMilliseconds?: number;
+  /**
+   * The revision at which the caller stops. A member with reliable progress is asked for it as soon as it can have sent
+   * the events up to there, and not only after a silence.
+   */
+  readonly endRevision?: bigint | undefined;
   /** True if the server can report progress shortly before the events up to it, which must not be skipped then. */
   readonly isProgressEarly?: boolean;
   /**

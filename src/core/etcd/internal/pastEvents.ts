@@ -81,7 +81,7 @@ async function readWatch(
   const end = new EndDetector(revision, maxIdle, maxBusyAnswers);
   let taken = 0;
   try {
-    for await (const updates of source.watch({ ...range, silentMilliseconds, signal })) {
+    for await (const updates of source.watch({ ...range, silentMilliseconds, endRevision: revision, signal })) {
       for (const update of updates) {
         const ending = end.detect(update);
         if (ending) {

@@ -181,7 +181,8 @@ async function* mergeWatches(
   const ending = new AbortController();
   const parts = all.map((options): Part => {
     const signal = AbortSignal.any(presentItems([ending.signal, options.signal]));
-    const updates = watch({ ...options, silentMilliseconds, isVerified: false, signal })[Symbol.asyncIterator]();
+    const watched = watch({ ...options, silentMilliseconds, endRevision: last, isVerified: false, signal });
+    const updates = watched[Symbol.asyncIterator]();
     return { updates, coming: askNext(updates), events: [], reached: options.startRevision ?? 0n };
   });
   let isLive = false;

@@ -42,6 +42,9 @@ const maxReplayedWithPrevious = 2000n;
 /** A server sends up to this many revisions at once. A stream that begins further back can be silent for long. */
 const minReplayedRevisions = 1000n;
 
+/** A server serves the watches that are behind every 100 ms (watchable_store.go, syncWatchersLoop). */
+const passMilliseconds = 110;
+
 /** A stream and the current position in it. */
 interface Reading {
   readonly stream: WatchStream;
@@ -50,8 +53,12 @@ interface Reading {
   /** An error that occurred while there were still updates to deliver. */
   failure?: unknown;
   isProgressReliable: boolean;
+  /** Resolves when `isProgressReliable` is known. */
+  readonly versionCheck: Promise<void>;
   /** Fires when the stream is closed. */
   readonly signal: AbortSignal;
+  /** The revision of the member when it created the watch. */
+  createdRevision?: bigint;
   /** The revision of the latest progress response, reliable or not. */
   reportedRevision?: bigint;
   /** False behind `etcd grpc-proxy`, which passes on only the notifications that the server sends on its own. */
@@ -124,10 +131,10 @@ export class WatchSession {
     });
     const forget = onAbort(signal, () => stream.fail(new EtcdscopeError('cancelled')));
     const closing = new AbortController();
-    const reading: Reading = { stream, isProgressReliable: false, signal: closing.signal };
-    void stream.isProgressReliable().then(isReliable => {
+    const versionCheck = stream.isProgressReliable().then(isReliable => {
       reading.isProgressReliable = isReliable;
     });
+    const reading: Reading = { stream, isProgressReliable: false, versionCheck, signal: closing.signal };
     try {
       let turnEnd = performance.now() + turnMilliseconds;
       while (!signal?.aborted) {
@@ -178,7 +185,8 @@ export class WatchSession {
             return [{ type: 'progress', revision: completeRevision, isBusy: true }];
           }
           reading.isDrained = true;
-          await reading.stream.untilWaiting();
+          const question = this.askForEndSoon(reading);
+          await reading.stream.untilWaiting().finally(() => clearTimeout(question));
           reading.isDrained = false;
         } else if (response.hasEvents) {
           updates.push(...this.takeWithheld(reading));
@@ -201,6 +209,25 @@ export class WatchSession {
       reading.failure = error;
     }
     return updates;
+  }
+
+  /**
+   * Nothing marks the last event of a replay. A member that still has events to send ignores the question, and one that
+   * lags behind the end is not asked: its answers would use up the patience of the caller.
+   */
+  private askForEndSoon(reading: Reading): NodeJS.Timeout | undefined {
+    const { endRevision } = this.options;
+    const { createdRevision = 0n, stream } = reading;
+    if (!endRevision || createdRevision < endRevision || (this.position.completeRevision ?? 0n) >= endRevision) {
+      return undefined;
+    }
+    const ask = async () => {
+      await reading.versionCheck;
+      if (reading.isProgressReliable) {
+        stream.requestProgress();
+      }
+    };
+    return setTimeout(() => void ask(), this.isBehind ? passMilliseconds : 0);
   }
 
   /** @returns true if the batch is complete because of the bytes that were read for it. */
@@ -230,6 +257,7 @@ export class WatchSession {
       await this.checkHistory(answer.header);
       this.hasSignedInAgain = false;
       this.position.created(revision);
+      reading.createdRevision = revision;
       const isContinued = this.isChangingStreams;
       this.begin(revision);
       if (this.options.isVerified) {
