@@ -255,5 +255,5 @@ function countKeys({ rangeEnd, limit, countOnly }: RangeRequest): number {
 
 function identify({ key, rangeEnd, ...options }: RangeRequest): string {
   const range = [key, rangeEnd].map(each => each && latin1FromBytes(each));
-  return JSON.stringify([range, options], (_, value) => (typeof value === 'bigint' ? String(value) : value));
+  return JSON.stringify(range) + Object.entries(options).join();
 }

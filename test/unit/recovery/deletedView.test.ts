@@ -100,12 +100,24 @@ describe('the report Deleted', () => {
   it('does not promise values that have not fitted into memory', async () => {
     const held = new HeldStates(1500);
     const history = new WrittenHistory(['/a', '/b'].map(key => [key, new Uint8Array(1000)]));
-    await readLinks(held.over(history), [deletedKey('/a', 3), deletedKey('/b', 4)], {});
+    await readLinks(held.over(history), [deletedKey('/a', 3), deletedKey('/b', 4)], { holdsValues: true });
     assert.deepEqual([!!held.find(bytesFromText('/a'), 2n), !!held.find(bytesFromText('/b'), 3n)], [false, true]);
     assert.ok(held.isFull);
     const sources = [searchedSource('cluster', deletedKey('/a', 3))];
     assert.equal(viewOfDeleted(sources, { heldValues: 'all' }).notice, undefined);
     assert.match(String(viewOfDeleted(sources, { heldValues: 'some' }).notice), /Make a backup now/);
+  });
+
+  it('reads no values of an application unless they are held', async () => {
+    const held = new HeldStates(10_000);
+    const keys = ['/app/a', '/registry/configmaps/shop/a'];
+    const history = new WrittenHistory(keys.map(key => [key, bytesFromText('{}')]));
+    const deleted = keys.map((key, index) => deletedKey(key, index + 3));
+    const findRead = () => deleted.map(({ key, leftRevision }) => held.find(key, leftRevision) !== undefined);
+    const listed = await readLinks(held.over(history), deleted, {});
+    assert.deepEqual(findRead(), [false, true]);
+    assert.deepEqual(await readLinks(held.over(history), deleted, { holdsValues: true }), listed);
+    assert.deepEqual(findRead(), [true, true]);
   });
 
   it('counts a Job as routine if Kubernetes has cleaned it up, but not if somebody has deleted it before', async () => {

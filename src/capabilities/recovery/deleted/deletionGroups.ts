@@ -23,7 +23,7 @@ import { isInternal } from '../restore/classifyDifferences';
 import type { FoundDeletion } from './findDeleted';
 
 export interface LinkedDeletion extends FoundDeletion {
-  /** Absent if its value was not read. */
+  /** Absent if it is not an object of Kubernetes, or if its value was not read. */
   readonly links?: ObjectLinks | undefined;
   /** The last revision before its deletion was requested. */
   readonly intactAt?: bigint | undefined;
@@ -50,26 +50,32 @@ export interface DeletionGroup {
 export const maxReadBytes = 64 * 1024 * 1024;
 
 /**
- * Reads every state that restoring the keys can need, alone or with their namespace, and returns the keys with their
- * links. With the reader of `HeldStates`, these states outlast a compaction. The newest deletions are read first, and
+ * Returns the keys with their links, which only objects of Kubernetes have. The newest deletions are read first, and
  * those that expire by design last.
+ * @param options.holdsValues True for the reader of `HeldStates`. Every state that restoring the keys can need, alone
+ * or with their namespace, is then read, so that it outlasts a compaction.
  * @throws what the reader throws; `cancelled`.
  */
 export async function readLinks(
   reader: KeyspaceReader,
   keys: readonly FoundDeletion[],
-  options: CallOptions,
+  { holdsValues = false, ...options }: CallOptions & { readonly holdsValues?: boolean },
 ): Promise<readonly LinkedDeletion[]> {
-  const wanted = keys
-    .filter(({ isValueMissing }) => !isValueMissing)
+  const links = new Map<FoundDeletion, Pick<LinkedDeletion, 'links' | 'intactAt' | 'writtenAt' | 'isExpiredJob'>>();
+  const stored = keys.filter(({ isValueMissing }) => !isValueMissing);
+  const plainKeys = new Set(stored.filter(({ key }) => !placeOfStoredKey(key, reader.etcdPrefixes)));
+  for (const deleted of plainKeys) {
+    links.set(deleted, { intactAt: deleted.leftRevision, writtenAt: deleted.left?.modRevision });
+  }
+  const wanted = stored
+    .filter(deleted => holdsValues || !plainKeys.has(deleted))
     .sort((a, b) => Number(a.isTransient) - Number(b.isTransient) || Number(b.leftRevision - a.leftRevision))
     .map(deleted => ({ deleted, key: deleted.key, revision: deleted.leftRevision }));
-  const links = new Map<FoundDeletion, Pick<LinkedDeletion, 'links' | 'intactAt' | 'writtenAt' | 'isExpiredJob'>>();
   const others = wanted.filter(({ key }) => !namespaceOfKey(key, reader.etcdPrefixes));
   for (const objects of others.length < wanted.length ? [wanted, others] : [wanted]) {
     let bytes = 0;
     for await (const { former, state } of usableStates(reader, objects, options)) {
-      if (state) {
+      if (state && !plainKeys.has(former.deleted)) {
         const { key, value } = state.keyValue;
         links.set(former.deleted, {
           links: readObjectLinks(value),
@@ -77,8 +83,8 @@ export async function readLinks(
           writtenAt: state.keyValue.modRevision,
           isExpiredJob: isExpiredJob(key, value, reader.etcdPrefixes),
         });
-        bytes += value.length;
       }
+      bytes += state?.keyValue.value.length ?? 0;
       if (bytes > maxReadBytes) {
         break;
       }

@@ -71,7 +71,7 @@ async function readDeletions(
   for await (const deleted of (await findDeleted(cluster, { prefix, known, signal })).keys) {
     found.push(deleted);
   }
-  return readLinks(withHeldStates(cluster, held).wholeReader, found, { signal });
+  return readLinks(withHeldStates(cluster, held).wholeReader, found, { signal, holdsValues: true });
 }
 
 /** Events expire all the time, and must not fill a page that stays open for days. */

@@ -78,7 +78,8 @@ export async function locateDeleted(
   const { searched, keys, isLimited } = await findDeleted(source, { missingIn, logs, prefix, signal, onProgress });
   const { found, isCut } = await collectDeletions(keys, options);
   const all = [...found, ...(await findStillHeld(source, found, options))];
-  const linked = await readLinks(withHeldStates(source, source.store && held).wholeReader, all, { signal });
+  const { wholeReader } = withHeldStates(source, source.store && held);
+  const linked = await readLinks(wholeReader, all, { signal, holdsValues: wholeReader !== source.wholeReader });
   const hasDiverged = compared?.basis === 'values';
   const known = source === missingIn ? 'same' : await findRelation(source, missingIn);
   const omissions = describeOmissions(source, isCut ? { ...searched, limit: maxListed } : searched);
