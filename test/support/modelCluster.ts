@@ -73,6 +73,8 @@ export class ModelCluster {
   stepsUntilInterruption = Number.POSITIVE_INFINITY;
   /** Called after each step that has succeeded. */
   onStep: (step: NodeStep) => void = () => undefined;
+  /** Called at each moment at which the connection can break. */
+  onBreakPoint: () => void = () => undefined;
 
   constructor(
     chosen: readonly Fault[],
@@ -86,6 +88,15 @@ export class ModelCluster {
       data: 'good',
       ...faults[fault],
     }));
+  }
+
+  copy(): ModelCluster {
+    const copy = new ModelCluster([], this.alarms);
+    copy.members.push(...this.members.map(member => ({ ...member })));
+    for (const [host, journal] of this.journals) {
+      copy.journals.set(host, { ...journal, marks: [...journal.marks] });
+    }
+    return copy;
   }
 
   named(name: string): ModelMember {
@@ -238,6 +249,9 @@ export class ModelCluster {
         const isSuccess = !step || this.apply(step);
         if (step && isSuccess) {
           this.onStep(step);
+        }
+        if (step) {
+          this.onBreakPoint();
         }
         if (step && this.stepsUntilInterruption-- === 0) {
           throw new EtcdscopeError('connection.tunnelDown');

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { isPartlyRestored } from '#core/repair/abandonRepair';
 import { converge } from '#core/repair/converge';
 import { isRepairUnfinished } from '#core/repair/earlierRepair';
+import { formatJournal } from '#core/repair/internal/repairJournal';
 import {
   followAdvice,
   isAction,
@@ -32,6 +33,8 @@ const data = {
 };
 const noJournals = new Map<string, string>();
 const maxRounds = 20;
+const ways = ['finish', 'undo', 'abandon'] as const;
+type Way = (typeof ways)[number];
 
 /** A person at a terminal, who confirms each plan and does what each refusal says. */
 class Operator {
@@ -43,8 +46,18 @@ class Operator {
 
   constructor(
     private readonly model: ModelCluster,
-    private readonly afterInterruption: 'finish' | 'undo' | 'abandon' = 'finish',
+    private readonly afterInterruption: Way = 'finish',
+    /** The situations from which an earlier operator has reached health. */
+    private readonly tried = new Set<string>(),
   ) {}
+
+  /** Returns an operator with a copy of the cluster, whose connection has broken at this moment. */
+  fork(way: Way): Operator {
+    const fork = new Operator(this.model.copy(), way, this.tried);
+    fork.decisions = this.decisions;
+    fork.runs = this.runs;
+    return fork;
+  }
 
   chooseBackup(): void {
     this.decisions = { ...this.decisions, backup };
@@ -58,6 +71,9 @@ class Operator {
       const situation = JSON.stringify([members, alarms, marks, this.decisions, this.wasInterrupted]);
       assert.ok(!situations.has(situation), 'The advice goes in a circle.');
       situations.add(situation);
+      if (this.wasInterrupted && this.isTried(situation)) {
+        return;
+      }
       const end = await this.repair();
       if (end === 'healthy') {
         assert.ok(this.model.isHealthy, 'It ends with 0, but the cluster is not healthy.');
@@ -72,6 +88,15 @@ class Operator {
     assert.fail('The advice does not end.');
   }
 
+  /** Only one interruption happens, so what follows it depends on nothing but the situation and the plans. */
+  private isTried(situation: string): boolean {
+    const plans = [...this.model.journals].map(([host, { plan }]) => formatJournal(host, plan));
+    const withPlans = situation + plans.join();
+    const isTried = this.tried.has(withPlans);
+    this.tried.add(withPlans);
+    return isTried;
+  }
+
   async repair(): Promise<NextStep | 'interrupted'> {
     const seen = { cluster: this.model.observe() };
     const course = planCourse(seen.cluster, this.decisions);
@@ -80,15 +105,12 @@ class Operator {
     }
     this.repairs++;
     this.watch(course);
-    const { end, done } = await converge(course, seen, this.decisions, {
+    const { end } = await converge(course, seen, this.decisions, {
       observe: async () => ({ cluster: this.model.observe() }),
       carryOut: ({ cluster }, action) => this.carryOut(cluster, action),
       pause: async () => undefined,
       isSettled: () => true,
     });
-    if (done.some(({ kind }) => kind === 'restore')) {
-      this.decisions = { ...this.decisions, backup: undefined };
-    }
     return typeof end === 'object' && 'stop' in end ? end.stop : end;
   }
 
@@ -121,6 +143,9 @@ class Operator {
     if (failed && failed.part !== 'verification') {
       assert.equal(failed.step.kind, 'awaitMember', `The step ${failed.step.kind} fails.`);
       return { reason: 'byHand', names: action.targets.map(member => member.name) };
+    }
+    if (kind === 'restore') {
+      this.decisions = { ...this.decisions, backup: undefined };
     }
     return undefined;
   }
@@ -158,7 +183,7 @@ class Operator {
     };
   }
 
-  private async handleInterruption(): Promise<void> {
+  async handleInterruption(): Promise<void> {
     const { model } = this;
     const { earlier } = model.observe();
     this.wasInterrupted = true;
@@ -245,19 +270,23 @@ function isPossible(chosen: readonly Fault[]): boolean {
   );
 }
 
-/** Tries some faults without an interruption, and with one after each step. */
+/**
+ * Tries some faults without an interruption, and with one after each step. Repeating the steps before each interruption
+ * would take half of the time, so the cluster is copied there.
+ */
 async function tryFaults(chosen: readonly Fault[], alarms: readonly string[]): Promise<void> {
-  for (let steps = 0; ; steps++) {
-    const model = new ModelCluster(chosen, alarms);
-    model.stepsUntilInterruption = steps;
-    const way = (['finish', 'undo', 'abandon'] as const)[(steps + chosen.join().length) % 3];
-    const operator = new Operator(model, way);
-    await operator.bringToHealth().catch((error: Error) => {
-      assert.fail(`${chosen} with [${alarms}], interrupted after ${steps} steps, then ${way}: ${error.message}`);
-    });
-    if (!operator.wasInterrupted) {
-      return;
-    }
+  const model = new ModelCluster(chosen, alarms);
+  const operator = new Operator(model);
+  const wayAfter = (steps: number) => ways[(steps + chosen.join().length) % ways.length] as Way;
+  const forks: Operator[] = [];
+  model.onBreakPoint = () => forks.push(operator.fork(wayAfter(forks.length)));
+  const failAs = (run: string) => (error: Error) => assert.fail(`${chosen} with [${alarms}], ${run}: ${error.message}`);
+  await operator.bringToHealth().catch(failAs('not interrupted'));
+  for (const [steps, fork] of forks.entries()) {
+    await fork
+      .handleInterruption()
+      .then(() => fork.bringToHealth())
+      .catch(failAs(`interrupted after ${steps} steps, then ${wayAfter(steps)}`));
   }
 }
 
