@@ -17,6 +17,7 @@ import type { DecodedValue } from '../kubernetes/decodedValue';
 import type { EditOptions } from '../kubernetes/encodeEdit';
 import { encodeEdit, encodeNew } from '../kubernetes/encodeEdit';
 import { findReferences } from '../kubernetes/findReferences';
+import { withoutMetadataField } from '../kubernetes/objectCopies';
 import type { LocatedReferences } from '../kubernetes/referencesInText';
 import { maxReferenceTextLength } from '../kubernetes/referencesInText';
 import type { Validation } from '../kubernetes/refusal';
@@ -250,7 +251,10 @@ export async function validateInThread(
   stored?: JsonObject,
   definition?: JsonObject,
 ): Promise<Validation> {
-  const validation = await unlessTooLarge(callThread('validateObject', object, stored, definition));
+  // No rule reads these fields, and copying them to the thread would take longer than the check.
+  const checked = withoutMetadataField(object, 'managedFields');
+  const before = withoutMetadataField(stored, 'managedFields');
+  const validation = await unlessTooLarge(callThread('validateObject', checked, before, definition));
   return validation ?? { refusals: [], unchecked: [{ path: [], reason: 'limit' }] };
 }
 
