@@ -63,7 +63,8 @@ export async function readLinks(
 ): Promise<readonly LinkedDeletion[]> {
   const links = new Map<FoundDeletion, Pick<LinkedDeletion, 'links' | 'intactAt' | 'writtenAt' | 'isExpiredJob'>>();
   const stored = keys.filter(({ isValueMissing }) => !isValueMissing);
-  const plainKeys = new Set(stored.filter(({ key }) => !placeOfStoredKey(key, reader.etcdPrefixes)));
+  // Of other keys than objects, only the last revision matters. It is read only if the search has not done so.
+  const plainKeys = new Set(stored.filter(({ key, left }) => left && !placeOfStoredKey(key, reader.etcdPrefixes)));
   for (const deleted of plainKeys) {
     links.set(deleted, { intactAt: deleted.leftRevision, writtenAt: deleted.left?.modRevision });
   }
