@@ -18,7 +18,7 @@ import { scriptDialogs } from './scriptedDialogs';
 import { shownListRows, shownReport } from './shownParts';
 
 export interface Question {
-  readonly input?: Readonly<Record<string, string | number | object>>;
+  readonly input?: Readonly<Record<string, string | number | true | object>>;
   /** The command of VS Code. By default, the one with the title of the capability. */
   readonly command?: CommandName;
   /** What the command is called on, besides the connection. */
@@ -74,11 +74,13 @@ export interface Subject {
 
 /** Returns a question as the words of the command line. */
 export function listWords(name: CapabilityName, { input: { fields } }: AnyCapability, input: object): string[] {
-  const words = Object.entries(input).map(([field, value]) =>
-    fields[field]?.isArgument
-      ? String(value)
-      : `${optionName(field)}=${typeof value === 'object' ? JSON.stringify(value) : value}`,
-  );
+  const words = Object.entries(input).map(([field, value]) => {
+    if (fields[field]?.isArgument) {
+      return String(value);
+    }
+    const text = typeof value === 'object' ? JSON.stringify(value) : value;
+    return value === true ? optionName(field) : `${optionName(field)}=${text}`;
+  });
   return [...name.split(' '), ...words];
 }
 

@@ -2,7 +2,7 @@
 import { stringify } from 'yaml';
 import { batchesOf } from '#core/base/collections';
 import { mapAtOnce } from '#core/base/concurrency';
-import { putTogether } from '#test/support/putTogether';
+import { type Put, putTogether } from '#test/support/putTogether';
 import { seededRandom } from '#test/support/seededRandom';
 
 export interface DataSet {
@@ -58,7 +58,7 @@ export function jsonLines(entries: readonly Entry[]): string {
   return entries.map(entry => `${JSON.stringify(entry)}\n`).join('');
 }
 
-export async function putEntries(endpoint: string, entries: readonly Entry[]): Promise<void> {
+export async function putEntries(endpoint: string, entries: readonly (Entry | Put)[]): Promise<void> {
   const puts = entries.map(({ key, value }) => ({ key, value: Buffer.from(value) }));
   const batches = batchesOf(puts, { maxItems: 128, maxSize: 1024 * 1024, sizeOf: ({ value }) => value.length });
   await mapAtOnce(batches, 4, batch => putTogether(endpoint, batch));

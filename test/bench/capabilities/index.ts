@@ -1,6 +1,7 @@
 /**
- * Times every reading capability in a terminal, as a tool for agents and in a tab of a real VS Code, beside the bytes
- * that it reads. The store has Kubernetes objects and an application's JSON and YAML, in a usual size and in ten times that.
+ * Times the capabilities that read, and those that change many keys, in a terminal, as tools for agents and in a real
+ * VS Code, beside the bytes that they read. The store has Kubernetes objects and an application's JSON and YAML, in a
+ * usual size and in ten times that.
  *
  *   npm run bench -- capabilities [objects] [pattern for the questions]
  */
