@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '#core/base/bytes';
+import { mapAtOnce } from '#core/base/concurrency';
 import { prefixRange } from '#core/base/keyRange';
 import type { EtcdStore } from '#core/etcd/etcdStore';
 import { hasReliableProgress } from '#core/etcd/internal/watch/watchStream';
@@ -58,13 +59,16 @@ describe('the end of a replay @newEtcd', () => {
     const random = seededRandom(167);
     const prefixes = ['/often/', '/often/', '/often/', '/often/', '/sometimes/', '/elsewhere/'];
     // The server sends 1,000 revisions in one pass.
-    const writes = await Promise.all(
-      Array.from({ length: 3500 }, async (_, index) => {
-        const prefix = random.pick(prefixes);
-        const { revision } = await store.put(bytesFromText(prefix + index), random.bytes(random.below(2000)));
-        return { prefix, revision };
-      }),
-    );
+    const puts = Array.from({ length: 3500 }, (_, index) => ({
+      prefix: random.pick(prefixes),
+      index,
+      value: random.bytes(random.below(2000)),
+    }));
+    const writes: { readonly prefix: string; readonly revision: bigint }[] = [];
+    await mapAtOnce(puts, 16, async ({ prefix, index, value }) => {
+      const { revision } = await store.put(bytesFromText(prefix + index), value);
+      writes.push({ prefix, revision });
+    });
     writes.sort((a, b) => Number(a.revision - b.revision));
     const end = writes.at(-1)?.revision ?? 0n;
     const replays = Array.from({ length: 30 }, async () => {
