@@ -52,6 +52,7 @@ describe('the end of a replay @newEtcd', () => {
     const { revision: last } = await store.put(bytesFromText('/other'), bytesFromText('1'));
     const hour = 3_600_000;
     assert.deepEqual(await replay('/quiet/', first, last, hour), [first]);
+    assert.deepEqual(await replay('/other', first, last, hour), [last]);
   });
 
   it('is never reported before an event @slow', async function () {

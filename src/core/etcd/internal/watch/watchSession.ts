@@ -217,8 +217,8 @@ export class WatchSession {
    */
   private askForEndSoon(reading: Reading): NodeJS.Timeout | undefined {
     const { endRevision } = this.options;
-    const { createdRevision = 0n, stream } = reading;
-    if (!endRevision || createdRevision < endRevision || (this.position.completeRevision ?? 0n) >= endRevision) {
+    const { createdRevision = 0n, reportedRevision = 0n, stream } = reading;
+    if (!endRevision || createdRevision < endRevision || reportedRevision >= endRevision) {
       return undefined;
     }
     const ask = async () => {
