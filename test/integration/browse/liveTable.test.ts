@@ -341,6 +341,10 @@ describe('a live table', function () {
     assert.ok(listed().filter(({ value }) => value).length < count / 2);
     assert.equal(summarizeRows(table).notice, '');
 
+    table.setFilter('!is:leased !IS:LOCK');
+    assert.deepEqual([listed().length, table.awaitedValues, summarizeRows(table).notice], [count, 0, '']);
+    assert.ok(listed().filter(({ value }) => value).length < count / 2);
+
     const red = entries.filter(({ color }) => color === 'red').map(({ name }) => name);
     table.setFilter('!green');
     assert.ok(listed().every(({ name }) => red.includes(name)));

@@ -17,7 +17,7 @@ import { LazyValues, parseValueOf } from './lazyValues';
 import { LockQueues } from './lockQueues';
 import { RemainingTimes } from './remainingTimes';
 import type { ContentColumn, RowCells, TableRow } from './rowCells';
-import { parseRowFilter } from './rowFilter';
+import { dependsOnValues, parseRowFilter } from './rowFilter';
 import { type ListEntry, RowList } from './rowList';
 import { RowSelection } from './rowSelection';
 import { listReadableSpans, lockColumn, type TableContent, timeToLiveColumn } from './tableContent';
@@ -64,6 +64,7 @@ export class LiveTable extends DisposableOwner {
   private wantedSort: TableSort | undefined;
   private currentSort: TableSort | undefined;
   private filterText = '';
+  private isFilteredByValues = false;
   private problemOfFilter: string | undefined;
   private listsAllKeys = false;
   /** The id of the row that gets the cursor as soon as it has been read. */
@@ -139,7 +140,7 @@ export class LiveTable extends DisposableOwner {
 
   /** How many values the filter cannot search completely, by the reason. */
   get searchGaps(): ReadonlyMap<SearchGap, number> {
-    return this.values.gaps;
+    return this.isFilteredByValues ? this.values.gaps : new Map();
   }
 
   /** The number of values that the filter or the order still waits for. A filter matches none of them. */
@@ -148,7 +149,7 @@ export class LiveTable extends DisposableOwner {
   }
 
   private get needsAllValues(): boolean {
-    return this.isFiltered || this.isSortedByValues;
+    return this.isFilteredByValues || this.isSortedByValues;
   }
 
   private get isSortedByValues(): boolean {
@@ -197,9 +198,10 @@ export class LiveTable extends DisposableOwner {
   setFilter(text: string): void {
     const filter = parseRowFilter(text, this.content.place !== undefined);
     this.filterText = text;
+    this.isFilteredByValues = dependsOnValues(text);
     this.problemOfFilter = typeof filter === 'string' ? filter : undefined;
     // Otherwise `!web` would match a value that nobody has looked into, and the user may delete all that match.
-    const isKnown = (row: RowCells) => !row.parseValue || !this.isFiltered;
+    const isKnown = (row: RowCells) => !row.parseValue || !this.isFilteredByValues;
     this.list.setFilter(row => this.isListed(row) && isKnown(row) && typeof filter !== 'string' && filter(row));
     if (this.hasDirectories) {
       this.arrangeColumns();

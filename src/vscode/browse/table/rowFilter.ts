@@ -46,6 +46,12 @@ export function parseRowFilter(text: string, hasLabels: boolean): RowFilter | st
   return parsed.find(each => typeof each === 'string') ?? (row => filters.every(matches => matches(row)));
 }
 
+/** Returns false if the keys and their leases decide which rows match. */
+export function dependsOnValues(text: string): boolean {
+  const words = (text.match(termPattern) ?? []).map(term => term.replace(/^!/, '').toLowerCase());
+  return words.some(word => word !== leasedFilter && word !== lockFilter);
+}
+
 function invalidSelectorText(): string {
   return l10n.t('The label selector is not valid. Enter one such as app=web,tier!=db.');
 }
