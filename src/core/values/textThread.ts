@@ -251,7 +251,7 @@ export async function validateInThread(
   stored?: JsonObject,
   definition?: JsonObject,
 ): Promise<Validation> {
-  // No rule reads these fields, and copying them to the thread would take longer than the check.
+  // No rule reads these fields, and they are a large part of what would be copied to the thread.
   const checked = withoutMetadataField(object, 'managedFields');
   const before = withoutMetadataField(stored, 'managedFields');
   const validation = await unlessTooLarge(callThread('validateObject', checked, before, definition));

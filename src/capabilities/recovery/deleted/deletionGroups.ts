@@ -23,7 +23,7 @@ import { isInternal } from '../restore/classifyDifferences';
 import type { FoundDeletion } from './findDeleted';
 
 export interface LinkedDeletion extends FoundDeletion {
-  /** Absent if it is not an object of Kubernetes, or if its value was not read. */
+  /** Absent if its value was not read, which is usual for the key of an application. */
   readonly links?: ObjectLinks | undefined;
   /** The last revision before its deletion was requested. */
   readonly intactAt?: bigint | undefined;
